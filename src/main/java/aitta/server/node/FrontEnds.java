@@ -157,7 +157,7 @@ public final class FrontEnds implements Part {
       http.close();
     }
     if (redis != null) {
-      redis.close();
+      redis.stop(Duration.ZERO);
     }
   }
 }

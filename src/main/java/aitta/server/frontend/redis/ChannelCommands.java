@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +57,8 @@ final class ChannelCommands {
           call -> unsubscribe(call, kind));
     }
     add(table, "PUBSUB", -2, Access.READ, KeySpec.NONE, ChannelCommands::describe);
-    table.add(table.get("PUBLISH").with(call -> publish(call, false)));
-    table.add(table.get("SPUBLISH").with(call -> publish(call, true)));
+    table.replace("PUBLISH", call -> publish(call, false));
+    table.replace("SPUBLISH", call -> publish(call, true));
   }
 
   private static void add(
@@ -112,9 +111,7 @@ final class ChannelCommands {
   private static CompletionStage<Reply> unsubscribe(Invocation call, Kind kind) {
     Subscriptions subscriptions = call.session().subscriptions();
     List<byte[]> names =
-        call.size() > 1
-            ? call.from(1)
-            : subscriptions.of(Set.of(kind)).stream().map(Topic::bytes).toList();
+        call.size() > 1 ? call.from(1) : subscriptions.of(kind).stream().map(Topic::bytes).toList();
     Reply confirmations =
         out -> {
           for (byte[] name : names) {

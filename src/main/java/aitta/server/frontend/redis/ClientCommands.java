@@ -1,14 +1,11 @@
 package aitta.server.frontend.redis;
 
-import aitta.server.frontend.redis.Command.Access;
-import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.security.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -47,29 +44,25 @@ final class ClientCommands {
 
   private ClientCommands() {}
 
-  static void addTo(CommandTable table) {
-    table.add("CLIENT", -2, Access.ANY_TOKEN, KeySpec.NONE, ClientCommands::client);
-  }
-
-  private static CompletionStage<Reply> client(Invocation call) {
+  static Reply run(Invocation call) {
     Session session = call.session();
     return switch (call.subcommand(KNOWN)) {
-      case "ID" -> Reply.of(session.id()).now();
-      case "GETNAME" -> (session.name().isEmpty() ? Reply.NIL : Reply.of(session.name())).now();
+      case "ID" -> Reply.of(session.id());
+      case "GETNAME" -> session.name().isEmpty() ? Reply.NIL : Reply.of(session.name());
       case "SETNAME" -> {
         session.name(name(call, 2));
-        yield Reply.OK.now();
+        yield Reply.OK;
       }
       case "SETINFO" -> setInfo(call);
-      case "INFO" -> text(Stream.of(session)).now();
-      case "LIST" -> list(call).now();
-      case "KILL" -> kill(call).now();
-      case "HELP" -> Reply.all(HELP.stream().map(Reply::simple).toList()).now();
+      case "INFO" -> text(Stream.of(session));
+      case "LIST" -> list(call);
+      case "KILL" -> kill(call);
+      case "HELP" -> Reply.all(HELP.stream().map(Reply::simple).toList());
       // Aitta neither evicts keys nor tracks access times.
-      case "NO-EVICT", "NO-TOUCH" -> Reply.OK.now();
-      case "GETREDIR" -> Reply.of(-1).now();
-      case "UNBLOCK" -> unblock(call).now();
-      default -> orRefuse(call).now();
+      case "NO-EVICT", "NO-TOUCH" -> Reply.OK;
+      case "GETREDIR" -> Reply.of(-1);
+      case "UNBLOCK" -> unblock(call);
+      default -> orRefuse(call);
     };
   }
 
@@ -114,13 +107,13 @@ final class ClientCommands {
     return call.text(at);
   }
 
-  private static CompletionStage<Reply> setInfo(Invocation call) {
+  private static Reply setInfo(Invocation call) {
     switch (call.word(2)) {
       case "LIB-NAME" -> call.session().library(checked(call, 3, "lib-name"));
       case "LIB-VER" -> call.session().libraryVersion(checked(call, 3, "lib-ver"));
       default -> throw new RedisError("ERR Unrecognized option '" + call.text(2) + "'");
     }
-    return Reply.OK.now();
+    return Reply.OK;
   }
 
   /**
@@ -129,7 +122,7 @@ final class ClientCommands {
    */
   private static Stream<Session> visible(Session session) {
     boolean isAdmin = session.authenticated().mayEverywhere(Role.ADMIN);
-    return session.traffic().sessions().stream()
+    return session.runner().traffic().sessions().stream()
         .filter(other -> isAdmin || other.user().equals(session.user()));
   }
 
@@ -162,7 +155,7 @@ final class ClientCommands {
 
   private static Reply kill(Invocation call) {
     if (call.size() == 3) {
-      if (end(call, visible(call.session()).filter(isAt(call.text(2)))) == 0) {
+      if (end(call, isAt(call.text(2))) == 0) {
         throw new RedisError("ERR No such client");
       }
       return Reply.OK;
@@ -184,13 +177,7 @@ final class ClientCommands {
         default -> throw new RedisError(RedisError.SYNTAX);
       }
     }
-    boolean skips = skipsMe;
-    return Reply.of(
-        end(
-            call,
-            visible(call.session())
-                .filter(isMeant)
-                .filter(session -> !skips || session != call.session())));
+    return Reply.of(end(call, skipsMe ? isMeant.and(other -> other != call.session()) : isMeant));
   }
 
   /**
@@ -205,11 +192,11 @@ final class ClientCommands {
   }
 
   /**
-   * Closes the given connections and returns how many there were. The calling client's own
+   * Closes the matching connections and returns how many there were. The calling client's own
    * connection is closed only after the reply to this command has been written.
    */
-  private static int end(Invocation call, Stream<Session> sessions) {
-    List<Session> all = sessions.toList();
+  private static int end(Invocation call, Predicate<Session> isMeant) {
+    List<Session> all = visible(call.session()).filter(isMeant).toList();
     for (Session session : all) {
       if (session == call.session()) {
         session.end();

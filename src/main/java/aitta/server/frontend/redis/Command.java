@@ -62,11 +62,6 @@ record Command(
    */
   interface Forwarding extends Handler {}
 
-  /** Returns a copy of this command with a different handler. */
-  Command with(Handler other) {
-    return new Command(name, arity, access, keys, family, other);
-  }
-
   /** Returns whether this command may run concurrently with other reads of its connection. */
   boolean mayOverlap() {
     // WATCH affects all later commands. XREAD may block, and a client can block on only one command

@@ -2,8 +2,6 @@ package aitta.server.frontend.redis;
 
 import aitta.api.SlowReport;
 import aitta.core.model.Key;
-import aitta.server.frontend.redis.Command.Access;
-import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.script.ScriptHash;
@@ -22,18 +20,13 @@ final class CommandActivity {
 
   private CommandActivity() {}
 
-  static void addTo(CommandTable table) {
-    table.add("SLOWLOG", -2, Access.ANY_TOKEN, KeySpec.NONE, call -> slowLog(call).now());
-  }
-
   /**
    * Records a command that has its reply. The commands of a transaction are recorded together, as
    * part of their {@code EXEC}.
    *
    * @param nanos the command's latency; negative for a blocking command
    */
-  static void ended(
-      CommandTable table, Invocation call, @Nullable Command command, Reply reply, long nanos) {
+  static void ended(Invocation call, @Nullable Command command, Reply reply, long nanos) {
     if (reply == Transactions.QUEUED) {
       return;
     }
@@ -45,18 +38,18 @@ final class CommandActivity {
     }
     double weight = activity.traffic().draw(bytes);
     if (weight > 0) {
-      activity.traffic().add(weight, session.clientName(), keysOf(table, call), bytes);
+      activity.traffic().add(weight, session.clientName(), keysOf(call), bytes);
     }
     // A batch of pipelined commands is one request, for which its first command stands.
     if (activity.slow().isSlow(nanos, call.trace()) && command != null && call.batchSize() > 0) {
-      List<Key> keys = keysOf(table, call);
+      List<Key> keys = keysOf(call);
       activity
           .slow()
           .add(
               operation(call, command),
               keys.isEmpty() ? null : keys.get(0),
               session.clientName(),
-              session.clientPort(),
+              session.client().address().getPort(),
               call.trace().times(nanos, reply instanceof Reply.Error ? nanos : 0));
     }
   }
@@ -74,12 +67,12 @@ final class CommandActivity {
   }
 
   /** Returns the keys that a command names. A client without a valid token names none. */
-  private static List<Key> keysOf(CommandTable table, Invocation call) {
+  private static List<Key> keysOf(Invocation call) {
     List<Key> keys = new ArrayList<>();
     Session session = call.session();
     String bucket = call.transaction() == null ? session.bucket() : call.transaction().bucket();
     for (List<byte[]> arguments : commandsOf(call)) {
-      Command command = table.find(arguments.get(0));
+      Command command = call.runner().table().find(arguments.get(0));
       if (command != null && bucket != null && !session.user().isEmpty()) {
         command.keys().of(arguments).forEach(name -> keys.add(Key.ofAnyLength(bucket, name)));
       }
@@ -98,12 +91,10 @@ final class CommandActivity {
     return others > 0 ? operation + " (+" + others + " pipelined)" : operation;
   }
 
-  private static Reply slowLog(Invocation call) {
+  static Reply slowLog(Invocation call) {
     Session session = call.session();
     if (!session.authenticated().mayEverywhere(Role.ADMIN)) {
-      session.refused("SLOWLOG", 403);
-      throw new RedisError(
-          "NOPERM User " + session.user() + " has no permissions to run the 'slowlog' command");
+      throw new RedisError(session.forbid("SLOWLOG"));
     }
     SlowLog log = call.store().activity().slow();
     return switch (call.subcommand("GET:-2 LEN:2 RESET:2")) {

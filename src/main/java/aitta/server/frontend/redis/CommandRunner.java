@@ -10,7 +10,9 @@ import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.config.Settings;
 import aitta.server.support.security.Principal;
+import aitta.server.support.security.Protection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,17 +36,17 @@ import org.slf4j.LoggerFactory;
  * admission control and retries, and converts every failure into an error reply.
  *
  * @param admissionQueue the queue in which data commands wait while the CPU is saturated
- * @param timeout the time limit for a command, which restarts whenever a leader makes progress
  * @param nodes the topology shown to Redis Cluster clients; null on the non-cluster port
  * @param executor runs the retries
  */
 record CommandRunner(
     CommandTable table,
+    Settings settings,
     Store store,
     Supplier<Channels> channels,
     AdmissionQueue admissionQueue,
-    Duration timeout,
-    int maxValueBytes,
+    Protection protection,
+    RedisTraffic traffic,
     @Nullable Supplier<ClusterNodes> nodes,
     Sentinel sentinel,
     Executor executor) {
@@ -69,6 +71,11 @@ record CommandRunner(
   /** The result of {@link #rangeOf} for a command that cannot be batched in a {@link Pipeline}. */
   static final int NOT_PIPELINED = -1;
 
+  /** Returns the time limit for a command, which restarts whenever a leader makes progress. */
+  Duration timeout() {
+    return settings.request().timeout();
+  }
+
   /**
    * Returns whether a command may run concurrently with other reads of its connection. Reads run
    * concurrently only on the Redis Cluster port. There, consecutive commands usually address
@@ -90,7 +97,7 @@ record CommandRunner(
     Command command = table.find(arguments.get(0));
     if (command == null
         || !(command.handler() instanceof Command.Forwarding)
-        || session.queuedCommands() != null) {
+        || session.transactions().isOpen()) {
       return NOT_PIPELINED;
     }
     if (!session.isClusterPort()) {
@@ -116,13 +123,13 @@ record CommandRunner(
     Command command = table.find(arguments.get(0));
     long begunNanos = System.nanoTime();
     session.begins(command, begunNanos);
-    Invocation call = new Invocation(session, this, loan, arguments);
-    return run(call, command, loan, pipeline)
+    Invocation call = new Invocation(session, loan, arguments, pipeline);
+    return run(call, command, loan)
         .thenApply(
             reply -> {
               long nanos = call.hasWaited() ? -1 : System.nanoTime() - begunNanos;
-              session.traffic().ended(command, reply, nanos);
-              CommandActivity.ended(table, call, command, reply, nanos);
+              traffic.ended(command, reply, nanos);
+              CommandActivity.ended(call, command, reply, nanos);
               if (reply instanceof Reply.Error error
                   && error.isFailure()
                   && call.isOnDeposedMaster()) {
@@ -134,31 +141,28 @@ record CommandRunner(
   }
 
   private CompletionStage<Reply> run(
-      Invocation call,
-      @Nullable Command found,
-      ConnectionMemory.Loan loan,
-      @Nullable Pipeline pipeline) {
+      Invocation call, @Nullable Command found, ConnectionMemory.Loan loan) {
     Session session = call.session();
     List<byte[]> arguments = call.arguments();
     String refusal = refusal(session, found, arguments);
     if (refusal != null) {
-      session.failTransaction();
+      session.transactions().fail();
       return new Reply.Error(refusal, refusal.startsWith("LOADING ")).now();
     }
     Command command = Objects.requireNonNull(found);
     try {
       loan.takeCommand(arguments); // Count the memory now, because the command may be queued.
     } catch (RedisError e) {
-      session.failTransaction();
+      session.transactions().fail();
       return Reply.error(String.valueOf(e.getMessage())).now();
     }
-    if (session.queuedCommands() != null && !Transactions.isOfTransaction(command)) {
-      return Transactions.queue(call).now();
+    if (session.transactions().isOpen() && !Transactions.isOfTransaction(command)) {
+      return session.transactions().queue(call).now();
     }
     Supplier<CompletionStage<Reply>> handler = () -> command.handler().run(call);
     CompletionStage<Reply> reply;
-    if (pipeline != null) {
-      call.join(pipeline); // The pipeline does admission control and retries for its commands.
+    if (call.isPipelined()) {
+      // The pipeline does admission control and retries for its commands.
       reply = Stages.start(handler);
     } else if (command.access().role() == null) {
       reply = attempt(call, handler, lastRetryNanos(), INITIAL_BACKOFF_MILLIS);
@@ -235,7 +239,7 @@ record CommandRunner(
 
   /** Like a queued request, a retry must start within three quarters of the timeout. */
   private long lastRetryNanos() {
-    return System.nanoTime() - admissionQueue.unseenNanos() + timeout.toNanos() / 4 * 3;
+    return System.nanoTime() - admissionQueue.unseenNanos() + timeout().toNanos() / 4 * 3;
   }
 
   /** Runs {@code work} once the command is admitted, and retries it after transient failures. */
@@ -248,25 +252,25 @@ record CommandRunner(
   <T> CompletionStage<T> admitOnce(
       Invocation call, boolean isRead, Supplier<CompletionStage<T>> work) {
     if (call.session().isExpired()) {
-      return drop(call, isRead);
+      return drop(isRead);
     }
-    AdmissionQueue.Slot slot = admissionQueue.enter(timeout);
+    AdmissionQueue.Slot slot = admissionQueue.enter(timeout());
     if (slot.isExpiredOnEntry()) {
       call.session().expire();
     }
     return slot.thenCompose(
         mayRun -> {
           if (!mayRun) {
-            return drop(call, isRead);
+            return drop(isRead);
           }
           call.holdSlot(slot);
           return Stages.start(work).whenComplete((done, failure) -> call.releaseSlot());
         });
   }
 
-  private static <T> CompletionStage<T> drop(Invocation call, boolean isRead) {
+  private <T> CompletionStage<T> drop(boolean isRead) {
     if (!isRead) {
-      call.session().traffic().droppedWrite();
+      traffic.droppedWrite();
     }
     return CompletableFuture.failedStage(OVERLOADED);
   }
@@ -298,10 +302,7 @@ record CommandRunner(
       return null;
     }
     if (!principal.may(command.access().role(), session.bucket())) {
-      session.refused(name, 403);
-      return String.format(
-          "NOPERM User %s has no permissions to run the '%s' command",
-          principal.id(), name.toLowerCase(Locale.ROOT));
+      return session.forbid(name);
     }
     String reason = store.notReadyBecause();
     return reason == null ? null : "LOADING " + reason;

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
-import java.util.stream.IntStream;
+import org.HdrHistogram.AtomicHistogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,27 +127,22 @@ public final class CommandStatistics {
     return sorted.keySet().stream().map(name -> line.apply(name, sorted.get(name))).toList();
   }
 
-  /**
-   * The calls of one command. The histogram divides each power of two of microseconds into eight
-   * buckets, so a percentile is at most 12.5 % too high.
-   */
+  /** The calls of one command. */
   private static final class Calls {
-    private static final int STEP_BITS = 3;
-    private static final int STEPS = 1 << STEP_BITS;
     private static final long MAX_MICROS = (1L << 28) - 1; // 268 s
 
     final LongAdder nanos = new LongAdder();
     final LongAdder rejected = new LongAdder();
     final LongAdder failed = new LongAdder();
-    private final AtomicLongArray buckets = new AtomicLongArray(bucketOf(MAX_MICROS) + 1);
+    private final AtomicHistogram latencies = new AtomicHistogram(MAX_MICROS, 1);
 
     void add(long latencyNanos) {
       nanos.add(latencyNanos);
-      buckets.incrementAndGet(bucketOf(Math.min(MAX_MICROS, latencyNanos / 1000)));
+      latencies.recordValue(Math.min(MAX_MICROS, latencyNanos / 1000));
     }
 
     long count() {
-      return IntStream.range(0, buckets.length()).mapToLong(buckets::get).sum();
+      return latencies.getTotalCount();
     }
 
     String totals() {
@@ -161,23 +156,11 @@ public final class CommandStatistics {
 
     String percentiles() {
       String format = "p50=%d.000,p99=%d.000,p99.9=%d.000";
-      return String.format(Locale.ROOT, format, micros(0.5), micros(0.99), micros(0.999));
+      return String.format(Locale.ROOT, format, micros(50), micros(99), micros(99.9));
     }
 
-    /** Returns the highest latency of the bucket that contains a quantile. */
-    long micros(double quantile) {
-      long left = (long) Math.ceil(quantile * count());
-      int bucket = 0;
-      while (bucket < buckets.length() - 1 && left > buckets.get(bucket)) {
-        left -= buckets.get(bucket++);
-      }
-      int shift = Math.max(0, bucket / STEPS - 1);
-      return ((bucket - (long) shift * STEPS + 1) << shift) - 1;
-    }
-
-    private static int bucketOf(long micros) {
-      int shift = Math.max(0, Long.SIZE - 1 - Long.numberOfLeadingZeros(micros) - STEP_BITS);
-      return shift * STEPS + (int) (micros >> shift);
+    private long micros(double percentile) {
+      return latencies.getValueAtPercentile(percentile);
     }
   }
 }

@@ -3,9 +3,10 @@ package aitta.server.frontend.redis;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -17,13 +18,13 @@ final class ConnectionCommands {
   private ConnectionCommands() {}
 
   static void addTo(CommandTable table) {
-    table.add("AUTH", -2, Access.OPEN, KeySpec.NONE, ConnectionCommands::authenticate);
-    table.add("HELLO", -1, Access.OPEN, KeySpec.NONE, ConnectionCommands::hello);
-    table.add("QUIT", -1, Access.OPEN, KeySpec.NONE, ConnectionCommands::quit);
-    table.add("RESET", 1, Access.OPEN, KeySpec.NONE, ConnectionCommands::reset);
-    table.add("PING", -1, Access.ANY_TOKEN, KeySpec.NONE, ConnectionCommands::ping);
-    table.add("ECHO", 2, Access.ANY_TOKEN, KeySpec.NONE, call -> Reply.of(call.bytes(1)).now());
-    table.add("SELECT", 2, Access.ANY_TOKEN, KeySpec.NONE, ConnectionCommands::select);
+    table.add("AUTH", -2, Access.OPEN, ConnectionCommands::authenticate);
+    table.add("HELLO", -1, Access.OPEN, ConnectionCommands::hello);
+    table.add("QUIT", -1, Access.OPEN, ConnectionCommands::quit);
+    table.add("RESET", 1, Access.OPEN, ConnectionCommands::reset);
+    table.add("PING", -1, Access.ANY_TOKEN, ConnectionCommands::ping);
+    table.addLocal("ECHO", 2, call -> Reply.of(call.bytes(1)));
+    table.addLocal("SELECT", 2, call -> select(call.session(), call));
   }
 
   private static CompletionStage<Reply> ping(Invocation call) {
@@ -47,13 +48,9 @@ final class ConnectionCommands {
     return Reply.simple("RESET").now();
   }
 
-  private static CompletionStage<Reply> select(Invocation call) {
-    select(call.session(), call);
-    return Reply.OK.now();
-  }
-
-  static void select(Session session, Arguments call) {
+  static Reply select(Session session, Arguments call) {
     session.select(database(session, call, 1, "ERR SELECT is not allowed in cluster mode"));
+    return Reply.OK;
   }
 
   /**
@@ -123,26 +120,14 @@ final class ConnectionCommands {
     }
     session.protocol(protocol);
     session.name(name == null ? session.name() : name);
-    return greeting(session, call.isOnDeposedMaster() ? "replica" : "master").now();
-  }
-
-  private static Reply greeting(Session session, String role) {
-    return out -> {
-      out.map(7);
-      out.bulk("server");
-      out.bulk("redis");
-      out.bulk("version");
-      out.bulk(ServerCommands.VERSION);
-      out.bulk("proto");
-      out.integer(session.protocol());
-      out.bulk("id");
-      out.integer(session.id());
-      out.bulk("mode");
-      out.bulk(ServerCommands.mode(session));
-      out.bulk("role");
-      out.bulk(role);
-      out.bulk("modules");
-      out.array(0);
-    };
+    Map<String, Reply> greeting = new LinkedHashMap<>();
+    greeting.put("server", Reply.of("redis"));
+    greeting.put("version", Reply.of(ServerCommands.VERSION));
+    greeting.put("proto", Reply.of(protocol));
+    greeting.put("id", Reply.of(session.id()));
+    greeting.put("mode", Reply.of(ServerCommands.mode(session)));
+    greeting.put("role", Reply.of(call.isOnDeposedMaster() ? "replica" : "master"));
+    greeting.put("modules", Reply.array());
+    return Reply.map(greeting).now();
   }
 }

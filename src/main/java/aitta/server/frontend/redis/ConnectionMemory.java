@@ -183,10 +183,6 @@ final class ConnectionMemory {
     private long replyBytes;
     private boolean isOver;
 
-    ConnectionMemory connection() {
-      return ConnectionMemory.this;
-    }
-
     /**
      * Counts memory that stays with the connection, such as that of a subscription.
      *

@@ -11,6 +11,7 @@ import aitta.server.support.security.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /** Forwards commands that read or write data to the leader of their keys' range. */
@@ -33,8 +34,7 @@ final class DataRequests {
                   ? (Command.Forwarding) call -> run(call, data)
                   : call -> run(call, data)));
     }
-    Command copy = table.get("COPY");
-    table.add(copy.with(call -> copy(call, copy)));
+    table.replace("COPY", DataRequests::copy);
   }
 
   static byte[] ascii(String text) {
@@ -59,10 +59,10 @@ final class DataRequests {
    * Handles {@code COPY}. A copy to another database is a {@code DUMP} followed by a {@code
    * RESTORE}, because the two databases may have different leaders.
    */
-  private static CompletionStage<Reply> copy(Invocation call, Command within) {
+  private static CompletionStage<Reply> copy(Invocation call) {
     CommandOptions options = CommandOptions.of(call, 3, "DB:1 REPLACE");
     if (!options.has("DB")) {
-      return within.handler().run(call);
+      return run(call, Objects.requireNonNull(DataCommands.find("COPY")));
     }
     Session session = call.session();
     String bucket =

@@ -1,11 +1,9 @@
 package aitta.server.frontend.redis;
 
-import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.channel.Topic.Kind;
-import aitta.server.frontend.redis.command.KeySpec;
+import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.protocol.Reply;
-import aitta.server.support.security.Role;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -15,9 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,61 +28,51 @@ final class InfoCommand {
   private static final String RUN_ID =
       (UUID.randomUUID().toString() + UUID.randomUUID()).replace("-", "").substring(0, 40);
 
-  private static final Map<String, Function<Invocation, CompletionStage<List<String>>>> SECTIONS =
+  private static final Map<String, Function<Invocation, List<String>>> SECTIONS =
       new LinkedHashMap<>();
 
   /** The long sections that, as in Redis, are not part of the default reply. */
   private static final List<String> ON_REQUEST = List.of("Commandstats", "Latencystats");
 
   static {
-    SECTIONS.put("Server", call -> now(server(call)));
-    SECTIONS.put("Clients", call -> now(clients(call)));
-    SECTIONS.put("Memory", call -> now(memory(call)));
-    SECTIONS.put("Persistence", call -> now(persistence(call)));
-    SECTIONS.put("Stats", call -> now(statistics(call)));
-    SECTIONS.put("Replication", call -> now(replication(call)));
-    SECTIONS.put("CPU", call -> now(processor()));
-    SECTIONS.put("Commandstats", call -> now(call.session().traffic().statistics().commandLines()));
-    SECTIONS.put("Errorstats", call -> now(call.session().traffic().statistics().errorLines()));
-    SECTIONS.put("Latencystats", call -> now(call.session().traffic().statistics().latencyLines()));
+    SECTIONS.put("Server", InfoCommand::server);
+    SECTIONS.put("Clients", InfoCommand::clients);
+    SECTIONS.put("Memory", InfoCommand::memory);
+    SECTIONS.put("Persistence", InfoCommand::persistence);
+    SECTIONS.put("Stats", InfoCommand::statistics);
+    SECTIONS.put("Replication", InfoCommand::replication);
+    SECTIONS.put("CPU", call -> processor());
+    SECTIONS.put("Commandstats", call -> call.runner().traffic().statistics().commandLines());
+    SECTIONS.put("Errorstats", call -> call.runner().traffic().statistics().errorLines());
+    SECTIONS.put("Latencystats", call -> call.runner().traffic().statistics().latencyLines());
     SECTIONS.put(
-        "Cluster",
-        call -> now(List.of("cluster_enabled:" + (call.session().isClusterPort() ? 1 : 0))));
-    SECTIONS.put("Keyspace", InfoCommand::keyspace);
+        "Cluster", call -> List.of("cluster_enabled:" + (call.session().isClusterPort() ? 1 : 0)));
   }
 
   private InfoCommand() {}
 
-  static void addTo(CommandTable table) {
-    table.add("INFO", -1, Access.ANY_TOKEN, KeySpec.NONE, InfoCommand::info);
-  }
-
-  private static CompletionStage<List<String>> now(List<String> lines) {
-    return CompletableFuture.completedStage(lines);
-  }
-
-  private static CompletionStage<Reply> info(Invocation call) {
-    List<String> wanted = new ArrayList<>();
-    for (int i = 1; i < call.size(); i++) {
-      wanted.add(call.text(i).toLowerCase(Locale.ROOT));
+  static CompletionStage<Reply> run(Invocation call) {
+    List<String> wanted = call.from(1).stream().map(Arguments::word).toList();
+    StringJoiner text = new StringJoiner("\r\n");
+    for (var section : SECTIONS.entrySet()) {
+      if (includes(wanted, section.getKey())) {
+        text.add(section(section.getKey(), section.getValue().apply(call)));
+      }
     }
-    boolean isAll = wanted.contains("all") || wanted.contains("everything");
-    boolean isDefault = wanted.isEmpty() || wanted.contains("default");
-    List<String> names =
-        SECTIONS.keySet().stream()
-            .filter(
-                name ->
-                    isAll
-                        || (isDefault && !ON_REQUEST.contains(name))
-                        || wanted.contains(name.toLowerCase(Locale.ROOT)))
-            .toList();
-    return InParallel.each(
-            names,
-            name ->
-                Objects.requireNonNull(SECTIONS.get(name))
-                    .apply(call)
-                    .thenApply(lines -> section(name, lines)))
-        .thenApply(sections -> out -> out.verbatim(String.join("\r\n", sections)));
+    Reply reply = out -> out.verbatim(text.toString());
+    return includes(wanted, "Keyspace")
+        ? KeyspaceRequests.infoLines(call)
+            .thenAccept(lines -> text.add(section("Keyspace", lines)))
+            .thenApply(done -> reply)
+        : reply.now();
+  }
+
+  private static boolean includes(List<String> wanted, String section) {
+    boolean isAll = wanted.contains("ALL") || wanted.contains("EVERYTHING");
+    boolean isDefault = wanted.isEmpty() || wanted.contains("DEFAULT");
+    return isAll
+        || (isDefault && !ON_REQUEST.contains(section))
+        || wanted.contains(section.toUpperCase(Locale.ROOT));
   }
 
   private static String section(String name, List<String> lines) {
@@ -106,7 +93,7 @@ final class InfoCommand {
         "arch_bits:" + (System.getProperty("os.arch").contains("64") ? 64 : 32),
         "process_id:" + ProcessHandle.current().pid(),
         "run_id:" + RUN_ID,
-        "tcp_port:" + call.session().port(),
+        "tcp_port:" + call.session().client().localAddress().getPort(),
         "server_time_usec:" + System.currentTimeMillis() * 1000,
         "uptime_in_seconds:" + seconds,
         "uptime_in_days:" + seconds / 86_400);
@@ -119,7 +106,7 @@ final class InfoCommand {
   }
 
   private static List<String> clients(Invocation call) {
-    RedisTraffic traffic = call.session().traffic();
+    RedisTraffic traffic = call.runner().traffic();
     return List.of(
         "connected_clients:" + traffic.connections(),
         "maxclients:" + traffic.maxConnections(),
@@ -129,7 +116,7 @@ final class InfoCommand {
   /** Reports the memory of the process. {@code maxmemory} is 0 because data is stored on disk. */
   private static List<String> memory(Invocation call) {
     long used = RedisTraffic.heapBytes();
-    long peak = call.session().traffic().memoryPeak();
+    long peak = call.runner().traffic().memoryPeak();
     List<String> lines = new ArrayList<>();
     lines.add("used_memory:" + used);
     lines.add("used_memory_human:" + human(used));
@@ -164,7 +151,7 @@ final class InfoCommand {
   }
 
   private static List<String> statistics(Invocation call) {
-    RedisTraffic traffic = call.session().traffic();
+    RedisTraffic traffic = call.runner().traffic();
     Channels channels = call.store().notReadyBecause() == null ? call.channels() : null;
     return List.of(
         "total_connections_received:" + traffic.opened(),
@@ -189,33 +176,6 @@ final class InfoCommand {
         : List.of(
             "used_cpu_sys:" + decimal(process.systemSeconds()),
             "used_cpu_user:" + decimal(process.userSeconds()));
-  }
-
-  /**
-   * Reports the key counts of non-empty databases, or nothing if the node cannot count them now.
-   */
-  private static CompletionStage<List<String>> keyspace(Invocation call) {
-    Session session = call.session();
-    return KeyspaceRequests.used(call)
-        .thenCompose(
-            used ->
-                InParallel.each(
-                    used.stream()
-                        .filter(bucket -> session.authenticated().may(Role.READER, bucket))
-                        .toList(),
-                    bucket ->
-                        KeyspaceRequests.counts(call, bucket)
-                            .thenApply(counts -> described(session, bucket, counts))))
-        .thenApply(all -> all.stream().filter(line -> !line.isEmpty()).toList())
-        .exceptionally(failure -> List.of());
-  }
-
-  private static String described(
-      Session session, String bucket, KeyspaceRequests.KeyCounts counts) {
-    int number = KeyspaceRequests.databases(session).indexOf(bucket);
-    return counts.keys() == 0
-        ? ""
-        : "db" + number + ":keys=" + counts.keys() + ",expires=" + counts.expiring();
   }
 
   /**

@@ -16,16 +16,15 @@ import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.RequestScope;
 import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.ReplySizes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,17 +37,16 @@ final class Invocation extends Arguments {
   private final Session session;
   private final CommandRunner runner;
   private final ConnectionMemory.Loan loan;
-  private final AtomicBoolean hasWritten = new AtomicBoolean();
+  private volatile boolean hasWritten;
   private volatile Transactions.@Nullable QueuedCommands transaction;
   private final AtomicReference<AdmissionQueue.Slot> slot =
       new AtomicReference<>(); // null unless admitted
   private volatile OptionalLong startNanos = OptionalLong.empty();
   private volatile boolean hasWaited;
-  private final Duration timeout;
   private volatile RequestTrace trace = RequestTrace.NONE; // until the first request to a leader
   private volatile long replyBytes;
-  private int batchSize = 1;
-  private @Nullable Pipeline pipeline; // null unless the command is batched in a pipeline
+  private int batchSize;
+  private final @Nullable Pipeline pipeline; // null unless the command is batched in a pipeline
 
   /**
    * Creates an invocation.
@@ -56,12 +54,16 @@ final class Invocation extends Arguments {
    * @param loan accounts for the command's memory until its reply is sent
    */
   Invocation(
-      Session session, CommandRunner runner, ConnectionMemory.Loan loan, List<byte[]> arguments) {
+      Session session,
+      ConnectionMemory.Loan loan,
+      List<byte[]> arguments,
+      @Nullable Pipeline pipeline) {
     super(arguments);
     this.session = session;
-    this.runner = runner;
+    this.runner = session.runner();
     this.loan = loan;
-    this.timeout = runner.timeout();
+    this.pipeline = pipeline;
+    this.batchSize = pipeline == null ? 1 : 0;
   }
 
   Session session() {
@@ -73,17 +75,17 @@ final class Invocation extends Arguments {
     return runner.channels().get();
   }
 
-  Sentinel sentinel() {
-    return runner.sentinel();
+  CommandRunner runner() {
+    return runner;
   }
 
   /** Returns whether a Sentinel client must leave this node; see {@link Sentinel#isDeposed}. */
   boolean isOnDeposedMaster() {
-    if (session.isClusterPort() || !sentinel().isDeposed()) {
+    if (session.isClusterPort() || !runner.sentinel().isDeposed()) {
       return false;
     }
-    sentinel().refresh(); // The node may have reached a majority again.
-    return sentinel().isDeposed();
+    runner.sentinel().refresh(); // The node may have reached a majority again.
+    return runner.sentinel().isDeposed();
   }
 
   Store store() {
@@ -96,19 +98,6 @@ final class Invocation extends Arguments {
     if (reason != null) {
       throw new RedisError("LOADING " + reason);
     }
-  }
-
-  ConnectionMemory memory() {
-    return loan.connection();
-  }
-
-  Executor executor() {
-    return runner.executor();
-  }
-
-  /** Returns the timeout for each store request that this command makes. */
-  Duration timeout() {
-    return timeout;
   }
 
   /**
@@ -124,17 +113,12 @@ final class Invocation extends Arguments {
 
   /** Runs a nested command, such as a queued command of a transaction, in the same session. */
   CompletionStage<Reply> runOther(List<byte[]> command) {
-    return runner.runWithin(new Invocation(session, runner, loan, command));
+    return runner.runWithin(new Invocation(session, loan, command, null));
   }
 
   /** Returns whether the command has changed data or may have done so. */
   boolean hasWritten() {
-    return hasWritten.get();
-  }
-
-  /** Runs the part of a command that needs admission, if the command as a whole bypasses it. */
-  <T> CompletionStage<T> admitted(boolean isRead, Supplier<CompletionStage<T>> work) {
-    return runner.admitOnce(this, isRead, work);
+    return hasWritten;
   }
 
   /** Stores the admission slot of the command. Its timeout counts from the first such slot. */
@@ -165,7 +149,7 @@ final class Invocation extends Arguments {
 
   /** Rejects an argument above the value size limit without a round trip to the leader. */
   void checkSize(byte[] argument) {
-    RedisError.checkSize(argument.length, runner.maxValueBytes());
+    RedisError.checkSize(argument.length, runner.settings().limits().maxValueBytes());
   }
 
   /**
@@ -180,8 +164,8 @@ final class Invocation extends Arguments {
     return new CommandRequest(
         protocol,
         ttl == null ? 0 : ttl.toMillis(),
-        runner.maxValueBytes(),
-        session.traffic().accounts().replies().capacity(),
+        runner.settings().limits().maxValueBytes(),
+        runner.traffic().accounts().replies().capacity(),
         false,
         List.of(),
         commands,
@@ -203,10 +187,8 @@ final class Invocation extends Arguments {
     return keys.isEmpty() ? ANY : keys.get(0);
   }
 
-  /** Makes {@link #forward} add the command to a pipeline. */
-  void join(Pipeline joined) {
-    pipeline = joined;
-    batchSize = 0;
+  boolean isPipelined() {
+    return pipeline != null;
   }
 
   /** Records that this is the first of {@code size} pipelined commands that are sent together. */
@@ -286,10 +268,7 @@ final class Invocation extends Arguments {
   CompletionStage<byte[]> ask(
       String bucket, byte[] routingKey, boolean isRead, CommandRequest commands) {
     Key key = key(bucket, routingKey);
-    return ReservedRequest.submit(
-        this,
-        bytes -> new Request.RunCommands(key, commands.reserving(bytes).encode(), isRead, timeout),
-        outcome -> replyOf(outcome, isRead));
+    return ReservedRequest.submit(this, key, isRead, commands, outcome -> replyOf(outcome, isRead));
   }
 
   /**
@@ -313,32 +292,41 @@ final class Invocation extends Arguments {
   CompletionStage<Reply> await(
       byte[] routingKey, boolean isRead, CommandRequest commands, long maxMillis) {
     Key key = key(session.bucket(), routingKey);
-    session.traffic().reserveWaiterSlot();
+    runner.traffic().reserveWaiterSlot();
     hasWaited = true;
     releaseSlot();
     Request.Waiter waiter = session.blockingState().next(maxMillis);
-    Request request = new Request.RunCommands(key, commands.encode(), isRead, timeout, waiter);
+    Request request =
+        new Request.RunCommands(key, commands.encode(), isRead, runner.timeout(), waiter);
     // A blocked client reserves nothing, because it would keep the reservation while it is blocked.
     CompletionStage<byte[]> answer =
         store()
             .submit(request, scope())
-            .thenApply(
-                outcome -> {
-                  if (isRead) {
-                    ReservedRequest.refuseIfUnaffordable(
-                        session.traffic().accounts().replies(), outcome);
-                  }
-                  return replyOf(outcome, isRead);
-                });
+            .thenApply(outcome -> replyOf(isRead ? affordable(outcome) : outcome, isRead));
     session.blockingState().begin(store());
     session.wake();
     return answer
         .whenComplete(
             (reply, failure) -> {
-              session.traffic().releaseWaiterSlot();
+              runner.traffic().releaseWaiterSlot();
               session.blockingState().end();
             })
         .handle(this::replyAfterWaiting);
+  }
+
+  /**
+   * Refuses the large reply to a read that has arrived without a reservation, if the account is
+   * full. The reply to a write is never refused, because the write has already happened. For
+   * example, the reply to {@code LPOP} holds the only copy of the popped element.
+   */
+  private Outcome affordable(Outcome outcome) {
+    Account replies = runner.traffic().accounts().replies();
+    if (outcome instanceof Outcome.CommandsDone done
+        && done.reply().length > Math.max(ReplySizes.USUAL, replies.capacity() / 4)
+        && replies.isFull()) {
+      throw ReservedRequest.noRoom();
+    }
+    return outcome;
   }
 
   private Reply replyAfterWaiting(byte[] reply, @Nullable Throwable failure) {
@@ -364,7 +352,7 @@ final class Invocation extends Arguments {
     if (!isRead
         && (outcome instanceof Outcome.CommandsDone done && done.reply()[0] != '-'
             || outcome.failedWithPossibleEffect())) {
-      hasWritten.set(true);
+      hasWritten = true;
     }
     if (outcome instanceof Outcome.CommandsDone done) {
       restartTimeout();

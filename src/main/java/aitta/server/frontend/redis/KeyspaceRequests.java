@@ -8,11 +8,11 @@ import aitta.core.request.ListOutcome;
 import aitta.core.request.ListRequest;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.command.Glob;
-import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.ScanCursors;
 import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.support.concurrent.Stages;
 import aitta.server.support.security.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -32,40 +33,44 @@ import java.util.stream.IntStream;
  * replies.
  */
 final class KeyspaceRequests {
+  private static final int AT_ONCE = 64;
   private static final int MAX_LISTED = 1_000;
   private static final int MAX_LISTED_BYTES = 1 << 20;
+  private static final byte[] ALL = ascii("*");
   private static final byte[] EMPTY = ascii("*0\r\n");
 
   private KeyspaceRequests() {}
 
   static void addTo(CommandTable table) {
-    replace(table, "DBSIZE", call -> size(call, call.session().bucket()).thenApply(Reply::of));
-    replace(table, "KEYS", KeyspaceRequests::keys);
-    replace(table, "RANDOMKEY", KeyspaceRequests::any);
-    replace(table, "SCAN", KeyspaceRequests::scan);
-    replace(
-        table,
-        "FLUSHDB",
-        call -> flush(call, List.of(call.session().bucket())).thenApply(done -> Reply.OK));
-    table.add("FLUSHALL", -1, Access.WRITE, KeySpec.NONE, KeyspaceRequests::flushAll);
+    table.replace("DBSIZE", KeyspaceRequests::size);
+    table.replace("KEYS", KeyspaceRequests::keys);
+    table.replace("RANDOMKEY", KeyspaceRequests::any);
+    table.replace("SCAN", KeyspaceRequests::scan);
+    table.replace("FLUSHDB", call -> flush(call, List.of(call.session().bucket())));
+    table.add("FLUSHALL", -1, Access.WRITE, KeyspaceRequests::flushAll);
   }
 
-  private static void replace(CommandTable table, String name, Command.Handler handler) {
-    table.add(table.get(name).with(handler));
+  /** Runs a step for each item, at most 64 at a time, and returns the results in item order. */
+  private static <T, R> CompletionStage<List<R>> each(
+      List<T> items, Function<T, CompletionStage<R>> step) {
+    List<CompletableFuture<R>> started = new ArrayList<>();
+    CompletionStage<List<R>> results = Stages.all(List.of());
+    for (int i = 0; i < items.size(); i += AT_ONCE) {
+      List<T> next = items.subList(i, Math.min(items.size(), i + AT_ONCE));
+      results =
+          results.thenCompose(
+              earlier -> {
+                next.forEach(item -> started.add(step.apply(item).toCompletableFuture()));
+                return Stages.all(started);
+              });
+    }
+    return results;
   }
 
-  /**
-   * Returns the keys by which a database-wide command, such as {@code DBSIZE}, is routed. The
-   * command is sent once per returned key, to the key range (partition) that contains that key.
-   *
-   * <p>On the Redis Cluster port, the result has one key for each range that this node is
-   * responsible for. On the non-cluster port it has a single key, because the whole database is in
-   * one range.
-   */
-  static List<byte[]> routingKeys(Session session) {
-    return session.isClusterPort()
-        ? session.nodes().ownRanges().stream().map(SlotNames::of).toList()
-        : List.of(ascii("0"));
+  /** Runs a step with a routing key of each range that this node is responsible for. */
+  static <R> CompletionStage<List<R>> inOwnRanges(
+      Invocation call, Function<byte[], CompletionStage<R>> step) {
+    return each(searched(call, ALL), slot -> step.apply(routingKey(call.session(), slot)));
   }
 
   /**
@@ -103,20 +108,26 @@ final class KeyspaceRequests {
    * Counts the keys of a database by sending {@code DBSIZE} to each key range that this node is
    * responsible for, and adding up the replies.
    */
-  private static CompletionStage<Long> size(Invocation call, String bucket) {
-    return InParallel.each(
-            routingKeys(call.session()),
-            routingKey -> call.ask(bucket, routingKey, true, List.of(ascii("DBSIZE"))))
-        .thenApply(all -> all.stream().mapToLong(EncodedReply::number).sum());
+  private static CompletionStage<Reply> size(Invocation call) {
+    String bucket = call.session().bucket();
+    return inOwnRanges(call, key -> call.ask(bucket, key, true, List.of(ascii("DBSIZE"))))
+        .thenApply(all -> Reply.of(all.stream().mapToLong(EncodedReply::number).sum()));
   }
 
-  /** The number of keys in a database, and how many of them have a time to live. */
-  record KeyCounts(long keys, long expiring) {}
+  /** Returns the lines of {@code INFO keyspace}, or none if the node cannot count its keys now. */
+  static CompletionStage<List<String>> infoLines(Invocation call) {
+    return used(call)
+        .thenCompose(used -> each(used, bucket -> infoLine(call, bucket)))
+        .thenApply(all -> all.stream().filter(line -> !line.isEmpty()).toList())
+        .exceptionally(failure -> List.of());
+  }
 
-  static CompletionStage<KeyCounts> counts(Invocation call, String bucket) {
+  private static CompletionStage<String> infoLine(Invocation call, String bucket) {
+    if (!call.session().authenticated().may(Role.READER, bucket)) {
+      return CompletableFuture.completedStage("");
+    }
     List<byte[]> command = List.of(ascii("DBSIZE"), ascii("WITHEXPIRES"));
-    return InParallel.each(
-            routingKeys(call.session()), routingKey -> call.ask(bucket, routingKey, true, command))
+    return inOwnRanges(call, key -> call.ask(bucket, key, true, command))
         .thenApply(
             replies -> {
               long keys = 0;
@@ -126,13 +137,14 @@ final class KeyspaceRequests {
                 keys += reply.number();
                 expiring += reply.number();
               }
-              return new KeyCounts(keys, expiring);
+              int number = databases(call.session()).indexOf(bucket);
+              return keys == 0 ? "" : "db" + number + ":keys=" + keys + ",expires=" + expiring;
             });
   }
 
   private static CompletionStage<Reply> keys(Invocation call) {
     String bucket = call.session().bucket();
-    return InParallel.each(
+    return each(
             searched(call, call.bytes(1)),
             slot -> call.ask(bucket, routingKey(call.session(), slot), true, call.arguments()))
         .thenApply(
@@ -147,16 +159,17 @@ final class KeyspaceRequests {
 
   /** Handles {@code RANDOMKEY} by trying the ranges in random order until one returns a key. */
   private static CompletionStage<Reply> any(Invocation call) {
-    List<byte[]> candidates = new ArrayList<>(routingKeys(call.session()));
+    List<Integer> candidates = new ArrayList<>(searched(call, ALL));
     Collections.shuffle(candidates);
     return any(call, candidates);
   }
 
-  private static CompletionStage<Reply> any(Invocation call, List<byte[]> candidates) {
+  private static CompletionStage<Reply> any(Invocation call, List<Integer> candidates) {
     if (candidates.isEmpty()) {
       return Reply.NIL.now();
     }
-    return call.ask(call.session().bucket(), candidates.get(0), true, call.arguments())
+    byte[] key = routingKey(call.session(), candidates.get(0));
+    return call.ask(call.session().bucket(), key, true, call.arguments())
         .thenCompose(
             reply -> {
               byte[] name = reply.bulk();
@@ -205,11 +218,11 @@ final class KeyspaceRequests {
     if (!buckets.stream().allMatch(one -> call.session().authenticated().may(Role.WRITER, one))) {
       throw new RedisError("NOPERM FLUSHALL requires the writer role on all databases");
     }
-    return flush(call, buckets).thenApply(done -> Reply.OK);
+    return flush(call, buckets);
   }
 
   /** Returns the bucket names of all databases on the session's port. */
-  static List<String> databases(Session session) {
+  private static List<String> databases(Session session) {
     int count = session.isClusterPort() ? 1 : ConnectionCommands.DATABASES;
     return IntStream.range(0, count).mapToObj(session::bucketOf).toList();
   }
@@ -219,7 +232,7 @@ final class KeyspaceRequests {
    * use the result to skip empty databases, because a request to an empty database would start a
    * Raft group for that database.
    */
-  static CompletionStage<List<String>> used(Invocation call) {
+  private static CompletionStage<List<String>> used(Invocation call) {
     List<String> all = databases(call.session());
     if (call.session().isClusterPort()) {
       return CompletableFuture.completedStage(all);
@@ -232,7 +245,7 @@ final class KeyspaceRequests {
             MAX_LISTED,
             MAX_LISTED_BYTES,
             false,
-            call.timeout());
+            call.runner().timeout());
     return call.store()
         .list(request)
         .thenApply(
@@ -245,15 +258,11 @@ final class KeyspaceRequests {
             });
   }
 
-  private static CompletionStage<?> flush(Invocation call, List<String> buckets) {
+  private static CompletionStage<Reply> flush(Invocation call, List<String> buckets) {
     List<byte[]> command = new ArrayList<>(call.arguments());
     command.set(0, ascii("FLUSHDB"));
-    return InParallel.each(
-        buckets,
-        bucket ->
-            InParallel.each(
-                routingKeys(call.session()),
-                routingKey -> flush(call, bucket, routingKey, command)));
+    return each(buckets, bucket -> inOwnRanges(call, key -> flush(call, bucket, key, command)))
+        .thenApply(done -> Reply.OK);
   }
 
   private static CompletionStage<Boolean> flush(

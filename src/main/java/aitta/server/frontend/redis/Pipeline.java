@@ -2,13 +2,10 @@ package aitta.server.frontend.redis;
 
 import aitta.core.model.Key;
 import aitta.core.request.Outcome;
-import aitta.core.request.Request;
-import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.support.concurrent.Stages;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,13 +44,10 @@ final class Pipeline {
       long bytes,
       CompletableFuture<byte[]> reply) {}
 
-  private final CommandRunner runner;
   private final int range;
-  private final Runnable wake;
   private final Deque<Step> steps = new ArrayDeque<>();
   private long bytes;
   private @Nullable CompletableFuture<?> request; // the request in flight, or null
-  private boolean hasBegun;
 
   /**
    * The maximum number of commands in the next request. It adapts to how many commands the leader
@@ -64,16 +58,9 @@ final class Pipeline {
 
   private int sent; // the number of commands in the last request
 
-  /**
-   * Creates an empty pipeline.
-   *
-   * @param range the range, as returned by {@link CommandRunner#rangeOf}
-   * @param wake called on an arbitrary thread when a request has completed
-   */
-  Pipeline(CommandRunner runner, int range, Runnable wake) {
-    this.runner = runner;
+  /** Creates an empty pipeline for a range, as returned by {@link CommandRunner#rangeOf}. */
+  Pipeline(int range) {
     this.range = range;
-    this.wake = wake;
   }
 
   /** Returns whether the command is for this pipeline's range and fits within its size limits. */
@@ -90,14 +77,8 @@ final class Pipeline {
    * @return the reply, encoded for the client
    */
   CompletionStage<byte[]> add(Invocation call, Key key, boolean isRead, List<byte[]> command) {
-    Step step =
-        new Step(
-            call,
-            key,
-            isRead,
-            command,
-            ConnectionMemory.sizeOf(command),
-            new CompletableFuture<>());
+    long size = ConnectionMemory.sizeOf(command);
+    Step step = new Step(call, key, isRead, command, size, new CompletableFuture<>());
     steps.add(step);
     bytes += step.bytes();
     return step.reply();
@@ -121,7 +102,7 @@ final class Pipeline {
   }
 
   boolean hasBegun() {
-    return hasBegun;
+    return sent > 0;
   }
 
   boolean isInFlight() {
@@ -136,15 +117,15 @@ final class Pipeline {
     List<Step> batch =
         steps.size() <= window ? List.copyOf(steps) : steps.stream().limit(window).toList();
     Step first = batch.get(0);
-    first.call().startsBatch(batch.size());
-    hasBegun = true;
+    Invocation call = first.call();
+    call.startsBatch(batch.size());
     sent = batch.size();
     request =
-        runner
-            .admit(first.call(), first.isRead(), () -> submit(batch))
+        call.runner()
+            .admit(call, first.isRead(), () -> submit(batch))
             .whenComplete((done, failure) -> fail(List.of(first), failure))
             .toCompletableFuture();
-    request.whenComplete((done, failure) -> wake.run());
+    request.whenComplete((done, failure) -> call.session().wake());
   }
 
   /**
@@ -153,19 +134,13 @@ final class Pipeline {
    */
   private static CompletionStage<Void> submit(List<Step> batch) {
     Invocation call = batch.get(0).call();
-    boolean isRead = onlyReads(batch);
-    List<List<byte[]>> arguments = new ArrayList<>(batch.size());
-    for (Step step : batch) {
-      arguments.add(step.command());
-    }
-    CommandRequest commands = call.request(arguments);
-    Key key = batch.get(0).key();
+    boolean isRead = batch.stream().allMatch(Step::isRead);
     List<Step> others = batch.subList(1, batch.size());
     return ReservedRequest.<Void>submit(
             call,
-            bytes ->
-                new Request.RunCommands(
-                    key, commands.reserving(bytes).encode(), isRead, call.timeout()),
+            batch.get(0).key(),
+            isRead,
+            call.request(batch.stream().map(Step::command).toList()),
             outcome -> {
               if (outcome instanceof Outcome.CommandsDone done) {
                 complete(batch, done.reply());
@@ -183,15 +158,6 @@ final class Pipeline {
                 fail(others, failure); // After a bug, the effect of the request is unknown.
               }
             });
-  }
-
-  private static boolean onlyReads(List<Step> batch) {
-    for (Step step : batch) {
-      if (!step.isRead()) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private static void complete(List<Step> batch, byte[] replies) {

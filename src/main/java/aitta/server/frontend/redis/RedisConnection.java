@@ -7,7 +7,6 @@ import aitta.server.frontend.redis.protocol.RespWriter;
 import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
-import aitta.server.support.security.Protection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -106,22 +105,9 @@ final class RedisConnection extends TimerGraphStageLogic {
   }
 
   /** A command that has started and whose reply has not been written yet. */
-  private record Running(CompletableFuture<Reply> reply, ConnectionMemory.Loan loan) {
-    boolean isDone() {
-      return reply.isDone();
-    }
-  }
-
-  /** What all connections of one Redis port share. */
-  record Port(
-      CommandRunner runner,
-      AtomicBoolean isStopping,
-      RedisTraffic traffic,
-      Protection protection,
-      TimeFactor timeFactor) {}
+  private record Running(CompletableFuture<Reply> reply, ConnectionMemory.Loan loan) {}
 
   private final CommandRunner runner;
-  private final AtomicBoolean isStopping;
   private final RedisTraffic traffic;
   private final TimeFactor timeFactor;
   private final ClientConnection client;
@@ -144,7 +130,7 @@ final class RedisConnection extends TimerGraphStageLogic {
   private long pushedNanos = System.nanoTime();
 
   /** Returns the flow from a client's commands to its replies. Materialize it only once. */
-  static Flow<ByteString, ByteString, NotUsed> flow(Port port, ClientConnection client) {
+  static Flow<ByteString, ByteString, NotUsed> flow(CommandRunner runner, ClientConnection client) {
     FlowShape<ByteString, ByteString> ends =
         FlowShape.of(Inlet.create("RedisConnection.in"), Outlet.create("RedisConnection.out"));
     return Flow.fromGraph(
@@ -156,30 +142,22 @@ final class RedisConnection extends TimerGraphStageLogic {
 
           @Override
           public GraphStageLogic createLogic(Attributes attributes) {
-            return new RedisConnection(ends, port, client);
+            return new RedisConnection(ends, runner, client);
           }
         });
   }
 
   private RedisConnection(
-      FlowShape<ByteString, ByteString> shape, Port port, ClientConnection client) {
+      FlowShape<ByteString, ByteString> shape, CommandRunner runner, ClientConnection client) {
     super(shape);
     this.in = shape.in();
     this.out = shape.out();
-    this.runner = port.runner();
-    this.isStopping = port.isStopping();
-    this.traffic = port.traffic();
-    this.timeFactor = port.timeFactor();
+    this.runner = runner;
+    this.traffic = runner.traffic();
+    this.timeFactor = runner.settings().request().timeFactor();
     this.client = client;
     this.memory = new ConnectionMemory(traffic, this::wake);
-    this.session =
-        new Session(
-            client,
-            port.protection(),
-            runner.nodes(),
-            traffic,
-            () -> memory.new Loan(),
-            this::wake);
+    this.session = new Session(client, runner, memory, this::wake);
     Handler handler = new Handler();
     setHandler(in, handler);
     setHandler(out, handler);
@@ -264,7 +242,7 @@ final class RedisConnection extends TimerGraphStageLogic {
       abort();
       return;
     }
-    if (session.isDismissed() || isStopping.get()) {
+    if (session.isDismissed() || traffic.isStopping()) {
       state = State.CLOSING;
     }
     long earlierReplies = replies;
@@ -293,7 +271,7 @@ final class RedisConnection extends TimerGraphStageLogic {
   /** Returns whether all replies are sent. A stopping node gives up the rest of a pipeline. */
   private boolean isDone() {
     return writer.size() + sending == 0
-        && (running.isEmpty() || (isStopping.get() && !pipelines.isEmpty() && isIdle()));
+        && (running.isEmpty() || (traffic.isStopping() && !pipelines.isEmpty() && isIdle()));
   }
 
   /** Lets the port decide whether the client is idle, or holds memory that others need. */
@@ -321,7 +299,7 @@ final class RedisConnection extends TimerGraphStageLogic {
   /** Returns whether no command is waiting for the store. */
   private boolean isIdle() {
     if (pipelines.isEmpty()) {
-      return running.isEmpty() || running.stream().allMatch(Running::isDone);
+      return running.isEmpty() || running.stream().allMatch(one -> one.reply().isDone());
     }
     for (Pipeline pipeline : pipelines) {
       if (pipeline.isInFlight()) {
@@ -371,7 +349,7 @@ final class RedisConnection extends TimerGraphStageLogic {
    */
   private boolean mayTakeInput() {
     boolean isGrowing =
-        incoming.bytes() > ConnectionMemory.SMALL || session.queuedCommands() != null;
+        incoming.bytes() > ConnectionMemory.SMALL || session.transactions().isOpen();
     Permit.Progress progress = isGrowing ? memory.continueOrWait() : Permit.Progress.CONTINUE;
     if (progress == Permit.Progress.REFUSED && incoming.skipLarge()) {
       state = State.SKIPPING;
@@ -384,7 +362,7 @@ final class RedisConnection extends TimerGraphStageLogic {
   private void endTurnIfDone(boolean hasAnswered) {
     int mayKeep = hasAnswered ? MAX_INPUT_WITHOUT_TURN : ConnectionMemory.SMALL;
     if (running.isEmpty()
-        && session.queuedCommands() == null
+        && !session.transactions().isOpen()
         && incoming.bytes() <= mayKeep
         && memory.hasTurn()) {
       memory.requestPermit().endTurn();
@@ -437,7 +415,7 @@ final class RedisConnection extends TimerGraphStageLogic {
   }
 
   private boolean mayProduceReplies() {
-    return writer.size() < MAX_UNSENT && !isStopping.get();
+    return writer.size() < MAX_UNSENT && !traffic.isStopping();
   }
 
   /**
@@ -462,7 +440,7 @@ final class RedisConnection extends TimerGraphStageLogic {
       concurrency = mayOverlap ? ofRead : Concurrency.EXCLUSIVE;
       joinable = null;
       if (range != CommandRunner.NOT_PIPELINED) {
-        joinable = new Pipeline(runner, range, this::wake);
+        joinable = new Pipeline(range);
         pipelines.add(joinable);
       }
     } else {
@@ -500,7 +478,7 @@ final class RedisConnection extends TimerGraphStageLogic {
       if (!isClosed(out) && session.subscriptions().writeTo(writer)) {
         continue;
       }
-      if (running.isEmpty() || !running.peek().isDone()) {
+      if (running.isEmpty() || !running.peek().reply().isDone()) {
         return;
       }
       Running first = running.poll();
@@ -518,7 +496,7 @@ final class RedisConnection extends TimerGraphStageLogic {
 
   /** Queues an error reply for a command that is rejected before it starts. */
   private void fail(String error) {
-    session.failTransaction();
+    session.transactions().fail();
     Reply reply = Reply.error(error);
     running.add(new Running(CompletableFuture.completedFuture(reply), memory.new Loan()));
     write();
@@ -526,13 +504,16 @@ final class RedisConnection extends TimerGraphStageLogic {
 
   /** Parses the next command. Returns false if no complete, valid command is available. */
   private boolean read() {
-    boolean isRead = false;
-    while (!isRead) {
+    while (true) {
       try {
-        if (!incoming.read(session.principal() != null)) {
+        boolean isRead = incoming.read(session.principal() != null);
+        if (isRead && incoming.isHttp()) {
+          // Drop HTTP requests, because a web page could use them to send commands to this port.
+          state = State.CLOSING;
+          forget();
           return false;
         }
-        isRead = true;
+        return isRead;
       } catch (RespReader.TooLongException e) {
         String error = state == State.SKIPPING ? memory.refusal().getMessage() : tooLong();
         state = State.SERVING;
@@ -543,19 +524,12 @@ final class RedisConnection extends TimerGraphStageLogic {
         return false;
       }
     }
-    if (incoming.isHttp()) {
-      // Drop HTTP requests, because a web page could use them to send commands to this port.
-      state = State.CLOSING;
-      forget();
-      return false;
-    }
-    return true;
   }
 
   private String tooLong() {
     return String.format(
         "ERR string exceeds maximum allowed size (%d bytes), or the command exceeds %d bytes",
-        runner.maxValueBytes(), IncomingCommands.MAX_COMMAND);
+        runner.settings().limits().maxValueBytes(), IncomingCommands.MAX_COMMAND);
   }
 
   private void forget() {

@@ -5,27 +5,46 @@ import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.frontend.connection.AdmissionQueue;
+import aitta.server.frontend.connection.ClientConnection;
+import aitta.server.frontend.connection.ClientPort;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
+import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
+import aitta.server.support.security.TokenTable;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.TLSClosing;
+import org.apache.pekko.stream.TLSProtocol.SendBytes;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.TLS;
+import org.apache.pekko.util.ByteString;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Binds the two optional Redis ports of a node. The plain port serves standalone and Sentinel
@@ -33,10 +52,17 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * other nodes in its {@link MemberRoles}.
  */
 public final class RedisPorts {
-  private final List<RedisServer> servers = new ArrayList<>();
+  private static final Duration REVIEW_INTERVAL = Duration.ofMillis(500);
+
+  /** TLS buffers several elements, so large replies reach it in pieces of this many bytes. */
+  private static final int TLS_PIECE = 16 << 10;
+
+  private record Bound(ClientPort port, Cancellable reviews) {}
+
+  private final List<Bound> ports = new CopyOnWriteArrayList<>();
   private final RedisTraffic traffic;
 
-  private RedisPorts(RedisTraffic traffic) {
+  RedisPorts(RedisTraffic traffic) {
     this.traffic = traffic;
   }
 
@@ -45,7 +71,8 @@ public final class RedisPorts {
   }
 
   /**
-   * Binds the Redis ports that the settings enable. The stage fails if one cannot be bound.
+   * Binds the Redis ports that the settings enable. The stage fails if one cannot be bound. Until
+   * the node is ready, data commands fail with {@code LOADING}.
    *
    * @param admission the queue that all client ports of the node share
    * @param leaders the node that is believed to lead each key range; empty until the ring exists
@@ -61,42 +88,109 @@ public final class RedisPorts {
       Supplier<ClusterView> view,
       Supplier<List<NodeId>> leaders,
       RedisTraffic.Meter meter) {
-    Map<Integer, Supplier<ClusterNodes>> ports = new HashMap<>();
-    ports.put(settings.redis().port(), null);
-    if (settings.redis().clusterPort() != 0) {
-      ports.put(
-          settings.redis().clusterPort(),
-          () ->
-              nodes(
-                  view.get(),
-                  new HostPort(settings.cluster().host(), settings.redis().clusterPort()),
-                  leaders.get()));
-    }
-    ports.remove(0);
+    int clusterPort = settings.redis().clusterPort();
+    Supplier<ClusterNodes> nodes =
+        () ->
+            nodes(view.get(), new HostPort(settings.cluster().host(), clusterPort), leaders.get());
     Sentinel sentinel =
         new Sentinel(
             settings.redis().sentinelMasterName(),
             () -> sentinelView(view.get()),
             message -> channels.get().announceMaster(message));
     RedisPorts bound = new RedisPorts(new RedisTraffic(settings.memory(), accounts, meter));
-    CompletionStage<?> all = CompletableFuture.completedStage(null);
-    for (int port : ports.keySet()) {
-      InetSocketAddress address = new InetSocketAddress(settings.cluster().bind(), port);
-      CompletionStage<RedisServer> next =
-          RedisServer.bind(
-              system,
-              address,
-              settings,
-              store,
-              admission,
-              channels,
-              protection,
-              ports.get(port),
-              sentinel,
-              bound.traffic);
-      all = all.thenCompose(earlier -> next).thenAccept(bound.servers::add);
+    List<CompletableFuture<InetSocketAddress>> all = new ArrayList<>();
+    for (int port : List.of(settings.redis().port(), clusterPort)) {
+      if (port != 0) {
+        CommandRunner runner =
+            new CommandRunner(
+                CommandTable.all(),
+                settings,
+                store,
+                channels,
+                admission,
+                protection,
+                bound.traffic,
+                port == clusterPort ? nodes : null,
+                sentinel,
+                system.executionContext());
+        all.add(bound.open(system, new InetSocketAddress(settings.cluster().bind(), port), runner));
+      }
     }
-    return all.thenApply(done -> bound);
+    return Stages.all(all).thenApply(done -> bound);
+  }
+
+  /** Binds one port, and returns its actual address. */
+  CompletableFuture<InetSocketAddress> open(
+      ClassicActorSystemProvider provider, InetSocketAddress address, CommandRunner runner) {
+    var system = provider.classicSystem();
+    // Redis connection pools expect idle connections to stay open.
+    ClientPort.Limits limits =
+        new ClientPort.Limits(
+            traffic.maxConnections(),
+            ClientPort.Limits.NEVER,
+            ClientPort.Limits.NEVER,
+            runner.settings().request().timeFactor(),
+            System::nanoTime,
+            runner.admissionQueue()::unseenNanos);
+    AtomicReference<TokenTable> known = new AtomicReference<>();
+    Runnable review = () -> review(runner, known);
+    Scheduler timer = system.scheduler();
+    return ClientPort.bind(system, address, limits, client -> protocol(runner, client))
+        .toCompletableFuture()
+        .thenApply(
+            port -> {
+              Cancellable reviews =
+                  timer.scheduleWithFixedDelay(
+                      REVIEW_INTERVAL, REVIEW_INTERVAL, review, system.dispatcher());
+              ports.add(new Bound(port, reviews));
+              return port.address();
+            });
+  }
+
+  private void review(CommandRunner runner, AtomicReference<TokenTable> known) {
+    traffic.sample();
+    if (runner.store().notReadyBecause() == null) {
+      runner.sentinel().refresh();
+      dismissClientsIfDeposed(runner.sentinel());
+    }
+    Supplier<TokenTable> tokens = runner.protection().tokens();
+    if (tokens != null && known.getAndSet(tokens.get()) != known.get()) {
+      // The tokens have changed, so a subscriber may have lost its permission.
+      traffic.sessions().forEach(Session::wake);
+    }
+  }
+
+  /**
+   * Makes the Sentinel clients of a deposed master look for the new one. They look like the other
+   * clients of the port. A connection that is opened later stays open, for diagnosis, until a
+   * command fails or it subscribes.
+   */
+  private void dismissClientsIfDeposed(Sentinel sentinel) {
+    long deposedNanos = sentinel.deposedNanos();
+    if (!sentinel.isDeposed()) {
+      return;
+    }
+    for (Session session : traffic.sessions()) {
+      if (!session.isClusterPort()
+          && (session.wasOpenedBefore(deposedNanos) || !session.subscriptions().isEmpty())) {
+        session.dismiss();
+      }
+    }
+  }
+
+  private static Flow<ByteString, ByteString, NotUsed> protocol(
+      CommandRunner runner, ClientConnection client) {
+    Flow<ByteString, ByteString, NotUsed> commands = RedisConnection.flow(runner, client);
+    if (runner.protection().tls() == null) {
+      return commands;
+    }
+    return Flow.of(SslTlsInbound.class)
+        .collectType(SessionBytes.class)
+        .map(SessionBytes::bytes)
+        .via(commands)
+        .<ByteString>mapConcat(bytes -> () -> CollectionConverters.asJava(bytes.grouped(TLS_PIECE)))
+        .<SslTlsOutbound>map(SendBytes::new)
+        .join(TLS.create(runner.protection().tls()::get, TLSClosing.eagerClose()));
   }
 
   private static ClusterNodes nodes(ClusterView view, HostPort own, List<NodeId> leaders) {
@@ -142,16 +236,23 @@ public final class RedisPorts {
     return endpoints;
   }
 
-  public CompletionStage<Done> stop(Duration within) {
-    CompletionStage<Done> stopped = CompletableFuture.completedStage(Done.getInstance());
-    for (RedisServer server : servers) {
-      stopped = stopped.thenCombine(server.stop(within), (one, other) -> other);
-    }
-    return stopped;
+  /**
+   * Stops accepting connections and commands, waits for the commands in flight, and then closes all
+   * connections. This method is idempotent.
+   *
+   * @param within the grace period, after which connections close even if commands are in flight
+   */
+  public CompletionStage<?> stop(Duration within) {
+    traffic.stop();
+    return Stages.all(ports.stream().map(bound -> stop(bound, within)).toList());
   }
 
-  /** Closes the ports and all connections, without a grace period. Idempotent. */
-  public void close() {
-    servers.forEach(RedisServer::close);
+  private static CompletableFuture<Done> stop(Bound bound, Duration within) {
+    bound.reviews().cancel();
+    CompletableFuture<Done> drained = new CompletableFuture<>();
+    bound.port().unbind().thenAccept(drained::complete);
+    return drained
+        .completeOnTimeout(Done.getInstance(), within.toNanos(), TimeUnit.NANOSECONDS)
+        .thenCompose(done -> bound.port().close());
   }
 }

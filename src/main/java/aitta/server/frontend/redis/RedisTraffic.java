@@ -57,6 +57,7 @@ public final class RedisTraffic {
   private final LongAdder received = new LongAdder();
   private final LongAdder sent = new LongAdder();
   private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_NANOS);
+  private volatile boolean isStopping;
   // This field and all fields below are guarded by this object's monitor.
   private long sampledNanos = System.nanoTime();
   private long sampledCommands;
@@ -143,6 +144,19 @@ public final class RedisTraffic {
 
   void releaseWaiterSlot() {
     held.decrementAndGet();
+  }
+
+  /** Makes all connections close once their running commands have replies. */
+  void stop() {
+    isStopping = true;
+    for (Session session : sessions()) {
+      session.blockingState().end(BlockingState.Reason.STOP);
+      session.wake();
+    }
+  }
+
+  boolean isStopping() {
+    return isStopping;
   }
 
   void opened(Session session) {

@@ -1,8 +1,11 @@
 package aitta.server.frontend.redis;
 
+import aitta.core.model.Key;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
+import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.support.concurrent.Stages;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import aitta.server.support.memory.ReplySizes;
@@ -34,25 +37,26 @@ final class ReservedRequest {
   private ReservedRequest(Invocation call, LongFunction<Request> request) {
     this.call = call;
     this.request = request;
-    this.account = call.session().traffic().accounts().replies();
+    this.account = call.runner().traffic().accounts().replies();
     this.permit = account.newPermit();
   }
 
   /**
    * Runs a request.
    *
-   * @param request builds the request for a reservation in bytes
+   * @param key any key in the range
    * @param use processes the outcome. It must count the replies that it keeps, because the
    *     reservation ends when it returns
    * @return the result of {@code use}. The stage fails with a {@link RedisError} if there was no
    *     memory for the reply, in which case nothing was done
    */
   static <T> CompletionStage<T> submit(
-      Invocation call, LongFunction<Request> request, Function<Outcome, T> use) {
+      Invocation call, Key key, boolean isRead, CommandRequest commands, Function<Outcome, T> use) {
+    Duration timeout = call.runner().timeout();
+    LongFunction<Request> request =
+        bytes -> new Request.RunCommands(key, commands.reserving(bytes).encode(), isRead, timeout);
     ReservedRequest reserved = new ReservedRequest(call, request);
-    // The first attempt runs inside thenCompose, so that the permit is released even if it throws.
-    return CompletableFuture.completedFuture(ReplySizes.reserveFirst(reserved.permit))
-        .thenCompose(bytes -> reserved.send(bytes))
+    return Stages.start(() -> reserved.send(ReplySizes.reserveFirst(reserved.permit)))
         .thenApply(use)
         .whenComplete((result, failure) -> reserved.permit.release());
   }
@@ -80,24 +84,11 @@ final class ReservedRequest {
     return Math.min(wanted, account.largestClaim());
   }
 
-  /**
-   * Refuses the large reply to a read that has arrived without a reservation, if the account is
-   * full. The reply to a write is never refused, because the write has already happened. For
-   * example, the reply to {@code LPOP} holds the only copy of the popped element.
-   */
-  static void refuseIfUnaffordable(Account replies, Outcome outcome) {
-    if (outcome instanceof Outcome.CommandsDone done
-        && done.reply().length > Math.max(ReplySizes.USUAL, replies.capacity() / 4)
-        && replies.isFull()) {
-      throw noRoom();
-    }
-  }
-
   private CompletionStage<Outcome> sendWith(long bytes) {
     call.restartTimeout();
     permit.shrinkTo(0);
     CompletableFuture<Void> wait = new CompletableFuture<>();
-    ConnectionMemory connection = call.memory();
+    ConnectionMemory connection = call.session().memory();
     if (!connection.beginReplyWait(wait)
         || permit.acquireOrWait(bytes, () -> wait.complete(null))) {
       wait.complete(null);
@@ -105,7 +96,7 @@ final class ReservedRequest {
       call.releaseSlot(); // The request needs no CPU time while it waits.
     }
     return wait.orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-        .handleAsync((ended, timeout) -> timeout == null, call.executor())
+        .handleAsync((ended, timeout) -> timeout == null, call.runner().executor())
         .thenCompose(
             isInTime -> {
               if (connection.isClosed()) {
@@ -121,7 +112,7 @@ final class ReservedRequest {
             });
   }
 
-  private static RedisError noRoom() {
+  static RedisError noRoom() {
     return new RedisError(
         "TRYAGAIN this node has no memory for a large reply while it sends other large replies,"
             + " retry later; nothing was done");

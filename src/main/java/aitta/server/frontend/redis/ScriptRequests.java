@@ -44,19 +44,13 @@ final class ScriptRequests {
   private ScriptRequests() {}
 
   static void addTo(CommandTable table) {
+    KeySpec keys = Objects.requireNonNull(DataCommands.find("EVAL")).keys();
+    Command.Forwarding handler = ScriptRequests::run;
     for (String name : List.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO")) {
-      KeySpec keys = Objects.requireNonNull(DataCommands.find("EVAL")).keys();
-      boolean isRead = name.endsWith("_RO");
-      table.add(
-          new Command(
-              name,
-              -3,
-              isRead ? Access.READ : Access.SCRIPT,
-              keys,
-              CommandFamily.KEY,
-              (Command.Forwarding) ScriptRequests::run));
+      Access access = name.endsWith("_RO") ? Access.READ : Access.SCRIPT;
+      table.add(new Command(name, -3, access, keys, CommandFamily.KEY, handler));
     }
-    table.add("SCRIPT", -2, Access.SCRIPT, KeySpec.NONE, ScriptRequests::manage);
+    table.add("SCRIPT", -2, Access.SCRIPT, ScriptRequests::manage);
   }
 
   /**
@@ -119,9 +113,8 @@ final class ScriptRequests {
    */
   private static CompletionStage<Reply> kill(Invocation call) {
     CommandRequest kill = call.request(List.of(call.arguments()));
-    return InParallel.each(
-            KeyspaceRequests.routingKeys(call.session()),
-            routingKey -> call.ask(call.session().bucket(), routingKey, true, kill))
+    return KeyspaceRequests.inOwnRanges(
+            call, routingKey -> call.ask(call.session().bucket(), routingKey, true, kill))
         .thenApply(
             replies ->
                 replies.stream()

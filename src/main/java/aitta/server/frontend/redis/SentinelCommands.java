@@ -1,7 +1,5 @@
 package aitta.server.frontend.redis;
 
-import aitta.server.frontend.redis.Command.Access;
-import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.sentinel.Sentinel;
@@ -35,11 +33,7 @@ final class SentinelCommands {
 
   private SentinelCommands() {}
 
-  static void addTo(CommandTable table) {
-    table.add("SENTINEL", -2, Access.ANY_TOKEN, KeySpec.NONE, call -> run(call).now());
-  }
-
-  private static Reply run(Invocation call) {
+  static Reply run(Invocation call) {
     if (call.session().isClusterPort()) {
       throw new RedisError(
           "ERR this port is for cluster clients; send SENTINEL to the plain Redis port");
@@ -49,14 +43,14 @@ final class SentinelCommands {
       return Reply.all(HELP.stream().map(Reply::simple).toList());
     }
     call.requireReady();
-    String name = call.sentinel().masterName();
+    String name = call.runner().sentinel().masterName();
     if (call.size() == 3 && !call.text(2).equals(name)) {
       if (subcommand.equals("GET-MASTER-ADDR-BY-NAME")) {
         return Reply.NO_ARRAY;
       }
       throw new RedisError("ERR No such master with that name");
     }
-    Sentinel.View view = call.sentinel().refresh();
+    Sentinel.View view = call.runner().sentinel().refresh();
     return switch (subcommand) {
       case "GET-MASTER-ADDR-BY-NAME" ->
           view.master().map(SentinelCommands::address).orElse(Reply.NO_ARRAY);

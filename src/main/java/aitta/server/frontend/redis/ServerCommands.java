@@ -5,7 +5,6 @@ import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.command.CommandFamily;
-import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.store.Store;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands that describe the server, such as {@code ROLE}, {@code TIME} and {@code COMMAND}.
@@ -25,17 +25,12 @@ final class ServerCommands {
   private ServerCommands() {}
 
   static void addTo(CommandTable table) {
-    table.add("ROLE", 1, Access.ANY_TOKEN, KeySpec.NONE, call -> role(call).now());
-    table.add(
-        "TIME",
-        1,
-        Access.ANY_TOKEN,
-        KeySpec.NONE,
-        call -> time(call.store().clusterMillis()).now());
-    table.add("WAIT", 3, Access.ANY_TOKEN, KeySpec.NONE, ServerCommands::await);
-    table.add("WAITAOF", 4, Access.ANY_TOKEN, KeySpec.NONE, ServerCommands::awaitDisks);
-    table.add("CONFIG", -2, Access.ANY_TOKEN, KeySpec.NONE, ConfigCommand::run);
-    table.add("COMMAND", -1, Access.ANY_TOKEN, KeySpec.NONE, call -> commands(call, table));
+    table.addLocal("ROLE", 1, call -> role(call));
+    table.addLocal("TIME", 1, call -> time(call.store().clusterMillis()));
+    table.add("WAIT", 3, Access.ANY_TOKEN, ServerCommands::await);
+    table.add("WAITAOF", 4, Access.ANY_TOKEN, ServerCommands::awaitDisks);
+    table.add("CONFIG", -2, Access.ANY_TOKEN, ConfigCommand::run);
+    table.addLocal("COMMAND", -1, call -> commands(call, table));
   }
 
   /** Returns the Redis server mode that is reported to this client. */
@@ -106,24 +101,17 @@ final class ServerCommands {
             });
   }
 
-  private static CompletionStage<Reply> commands(Invocation call, CommandTable table) {
+  private static Reply commands(Invocation call, CommandTable table) {
     Collection<Command> all = table.commands();
     // COMMAND DOCS is unsupported, as in Redis 6. This makes redis-cli fall back to its built-in
     // command hints.
     String what = call.size() == 1 ? "" : call.subcommand("COUNT:2 LIST:2 INFO:-2 GETKEYS:-3");
     return switch (what) {
-      case "" -> Reply.all(all.stream().map(ServerCommands::described).toList()).now();
-      case "COUNT" -> Reply.of(all.size()).now();
-      case "LIST" -> Reply.all(all.stream().map(one -> Reply.of(nameOf(one))).toList()).now();
-      case "GETKEYS" -> Reply.values(keysOf(table, call.from(2))).now();
-      default ->
-          Reply.all(
-                  call.arguments().stream()
-                      .skip(2)
-                      .map(table::find)
-                      .map(one -> one == null ? Reply.NIL : described(one))
-                      .toList())
-              .now();
+      case "" -> Reply.all(all.stream().map(ServerCommands::described).toList());
+      case "COUNT" -> Reply.of(all.size());
+      case "LIST" -> Reply.all(all.stream().map(one -> Reply.of(nameOf(one))).toList());
+      case "GETKEYS" -> Reply.values(keysOf(table, call.from(2)));
+      default -> Reply.all(call.from(2).stream().map(name -> described(table.find(name))).toList());
     };
   }
 
@@ -146,7 +134,10 @@ final class ServerCommands {
     return command.name().toLowerCase(Locale.ROOT);
   }
 
-  private static Reply described(Command command) {
+  private static Reply described(@Nullable Command command) {
+    if (command == null) {
+      return Reply.NIL;
+    }
     return out -> {
       out.array(6);
       out.bulk(nameOf(command));

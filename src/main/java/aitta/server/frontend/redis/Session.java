@@ -4,26 +4,19 @@ import aitta.api.ClientName;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.redis.channel.Topic.Kind;
-import aitta.server.frontend.redis.command.CommandRequest.Watched;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.support.security.AuditEvent;
 import aitta.server.support.security.Principal;
-import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +28,10 @@ final class Session {
 
   private final long id = LAST_ID.incrementAndGet();
   private final long openedNanos = System.nanoTime();
-  private final InetSocketAddress address;
-  private final InetSocketAddress localAddress;
-  private final RedisTraffic traffic;
+  private final ClientConnection client;
+  private final CommandRunner runner;
+  private final ConnectionMemory memory;
   private final Runnable wake;
-  private final Protection protection;
-  private final @Nullable Supplier<ClusterNodes> nodes;
-  private final Supplier<ConnectionMemory.Loan> loans;
   private @Nullable String token; // null until the client has authenticated
   private @Nullable TokenTable knownTo; // the token table from which the principal was looked up
 
@@ -57,12 +47,8 @@ final class Session {
   private volatile long lastNanos = openedNanos;
   private volatile boolean isKilled;
   private volatile boolean isDismissed;
-  private final Subscriptions subscriptions;
-  private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // indexed by Redis key
-  private ConnectionMemory.@Nullable Loan watchedLoan; // null while no key is watched
-  private @Nullable String watchedBucket; // the bucket of all watched keys
-  private volatile Transactions.@Nullable QueuedCommands
-      queuedCommands; // null outside of a transaction
+  private final Subscriptions subscriptions = new Subscriptions(this);
+  private final Transactions transactions = new Transactions(this);
   private volatile boolean isOver;
   private volatile boolean isExpired;
   private final BlockingState blockingState = new BlockingState();
@@ -70,26 +56,14 @@ final class Session {
   /**
    * Creates the session of a new connection.
    *
-   * @param nodes the topology shown to Redis Cluster clients; null on the non-cluster port
-   * @param loans creates memory reservations for state that outlives a command
    * @param wake makes the connection's {@link RedisConnection} check this session again, for
    *     example after {@link #kill}; must not block
    */
-  Session(
-      ClientConnection client,
-      Protection protection,
-      @Nullable Supplier<ClusterNodes> nodes,
-      RedisTraffic traffic,
-      Supplier<ConnectionMemory.Loan> loans,
-      Runnable wake) {
-    this.address = client.address();
-    this.localAddress = client.localAddress();
-    this.traffic = traffic;
+  Session(ClientConnection client, CommandRunner runner, ConnectionMemory memory, Runnable wake) {
+    this.client = client;
+    this.runner = runner;
+    this.memory = memory;
     this.wake = wake;
-    this.loans = loans;
-    this.protection = protection;
-    this.nodes = nodes;
-    this.subscriptions = new Subscriptions(traffic, loans, wake);
     reset();
   }
 
@@ -101,10 +75,7 @@ final class Session {
     name = "";
     protocol = 2;
     database = 0;
-    if (queuedCommands != null) {
-      Objects.requireNonNull(endTransaction()).giveBack();
-    }
-    unwatch();
+    transactions.clear();
     subscriptions.clear();
   }
 
@@ -124,18 +95,22 @@ final class Session {
     return isExpired;
   }
 
-  RedisTraffic traffic() {
-    return traffic;
+  CommandRunner runner() {
+    return runner;
+  }
+
+  ConnectionMemory memory() {
+    return memory;
   }
 
   /** Returns the client's address as {@code host:port}. */
   String address() {
-    return textOf(address);
+    return textOf(client.address());
   }
 
   /** Returns the local address of the connection as {@code host:port}. */
   String localAddress() {
-    return textOf(localAddress);
+    return textOf(client.localAddress());
   }
 
   private static String textOf(InetSocketAddress address) {
@@ -145,15 +120,11 @@ final class Session {
   /** Describes the client for reports. */
   ClientName clientName() {
     Principal known = principal;
-    return ClientName.of("redis", address, known == null ? null : known.id(), name);
+    return ClientName.of("redis", client.address(), known == null ? null : known.id(), name);
   }
 
-  int clientPort() {
-    return address.getPort();
-  }
-
-  int port() {
-    return localAddress.getPort();
+  ClientConnection client() {
+    return client;
   }
 
   /** Returns the id of the client's token, or {@code default} if access control is disabled. */
@@ -238,7 +209,6 @@ final class Session {
   String described() {
     long now = System.nanoTime();
     Command command = last;
-    Transactions.QueuedCommands queued = queuedCommands;
     return String.join(
         " ",
         "id=" + id,
@@ -249,10 +219,10 @@ final class Session {
         "idle=" + TimeUnit.NANOSECONDS.toSeconds(now - lastNanos),
         "flags=" + (blockingState.isBlocked() ? "b" : subscriptions.isEmpty() ? "N" : "P"),
         "db=" + database,
-        "sub=" + subscriptions.of(Set.of(Kind.CHANNEL)).size(),
-        "psub=" + subscriptions.of(Set.of(Kind.PATTERN)).size(),
-        "ssub=" + subscriptions.of(Set.of(Kind.SHARDED)).size(),
-        "multi=" + (queued == null ? -1 : queued.size()),
+        "sub=" + subscriptions.of(Kind.CHANNEL).size(),
+        "psub=" + subscriptions.of(Kind.PATTERN).size(),
+        "ssub=" + subscriptions.of(Kind.SHARDED).size(),
+        "multi=" + transactions.size(),
         "cmd=" + (command == null ? "NULL" : command.name().toLowerCase(Locale.ROOT)),
         "user=" + user(),
         "redir=-1",
@@ -263,20 +233,16 @@ final class Session {
 
   /** Returns whether the client is connected to the Redis Cluster port. */
   boolean isClusterPort() {
-    return nodes != null;
+    return runner.nodes() != null;
   }
 
   /** Returns the current topology. Must be called only on the Redis Cluster port. */
   ClusterNodes nodes() {
-    return Objects.requireNonNull(nodes).get();
-  }
-
-  boolean isEncrypted() {
-    return protection.tls() != null;
+    return Objects.requireNonNull(runner.nodes()).get();
   }
 
   boolean requiresToken() {
-    return protection.tokens() != null;
+    return runner.protection().tokens() != null;
   }
 
   /**
@@ -287,7 +253,7 @@ final class Session {
     if (!requiresToken()) {
       return Principal.ANYONE;
     }
-    TokenTable valid = Objects.requireNonNull(protection.tokens()).get();
+    TokenTable valid = Objects.requireNonNull(runner.protection().tokens()).get();
     if (valid != knownTo) {
       principal = token == null ? null : valid.authenticate(token);
       knownTo = valid;
@@ -314,7 +280,7 @@ final class Session {
    * @param user the id of the token, or {@code default}
    */
   boolean authenticate(String user, String sent) {
-    Principal known = Objects.requireNonNull(protection.tokens()).get().authenticate(sent);
+    Principal known = Objects.requireNonNull(runner.protection().tokens()).get().authenticate(sent);
     if (known == null || !user.equals("default") && !user.equals(known.id())) {
       refused("AUTH", 401);
       return false;
@@ -326,19 +292,26 @@ final class Session {
 
   /** Records a refused command in the audit log, with the equivalent HTTP status. */
   void refused(String command, int status) {
-    protection
-        .audit()
-        .accept(
-            new AuditEvent(
-                Instant.now(),
-                principal == null ? null : principal.id(),
-                address(),
-                command,
-                bucket(),
-                null,
-                status,
-                "redis-" + id,
-                List.of()));
+    AuditEvent event =
+        new AuditEvent(
+            Instant.now(),
+            principal == null ? null : principal.id(),
+            address(),
+            command,
+            bucket(),
+            null,
+            status,
+            "redis-" + id,
+            List.of());
+    runner.protection().audit().accept(event);
+  }
+
+  /** Records that the client lacks the role for a command, and returns the text of the error. */
+  String forbid(String command) {
+    refused(command, 403);
+    return String.format(
+        "NOPERM User %s has no permissions to run the '%s' command",
+        user(), command.toLowerCase(Locale.ROOT));
   }
 
   String name() {
@@ -384,66 +357,8 @@ final class Session {
     return blockingState;
   }
 
-  Transactions.@Nullable QueuedCommands queuedCommands() {
-    return queuedCommands;
-  }
-
-  void beginTransaction() {
-    queuedCommands = new Transactions.QueuedCommands(loans.get(), database, watchedBucket());
-  }
-
-  /** Leaves the transaction, unwatches all keys, and returns the queued commands. */
-  Transactions.@Nullable QueuedCommands endTransaction() {
-    Transactions.QueuedCommands ended = queuedCommands;
-    queuedCommands = null;
-    unwatch();
-    return ended;
-  }
-
-  /** Discards the open transaction, and selects the database that was in use before it. */
-  void discardTransaction() {
-    Transactions.QueuedCommands ended = Objects.requireNonNull(endTransaction());
-    ended.giveBack();
-    database = ended.databaseBefore();
-  }
-
-  /** Returns the watched keys. A change to any of them aborts the next transaction. */
-  List<Watched> watched() {
-    return List.copyOf(watched.values());
-  }
-
-  /** Adds watched keys. Fails without adding any if they would exceed the memory limit. */
-  void watch(String bucket, List<Watched> keys) {
-    List<byte[]> added =
-        keys.stream()
-            .map(Watched::key)
-            .filter(key -> !watched.containsKey(ByteBuffer.wrap(key)))
-            .toList();
-    watchedLoan = watchedLoan == null ? loans.get() : watchedLoan;
-    if (!added.isEmpty()) {
-      watchedLoan.takeCommand(added);
-    }
-    watchedBucket = bucket;
-    keys.forEach(one -> watched.putIfAbsent(ByteBuffer.wrap(one.key()), one));
-  }
-
-  void unwatch() {
-    watched.clear();
-    if (watchedLoan != null) {
-      watchedLoan.release();
-      watchedLoan = null;
-    }
-  }
-
-  /** Marks the open transaction, if any, as failed, so that {@code EXEC} will abort it. */
-  void failTransaction() {
-    if (queuedCommands != null) {
-      queuedCommands.fail();
-    }
-  }
-
-  @Nullable String watchedBucket() {
-    return watched.isEmpty() ? null : watchedBucket;
+  Transactions transactions() {
+    return transactions;
   }
 
   /** Returns whether the connection must close after the current reply, as after {@code QUIT}. */

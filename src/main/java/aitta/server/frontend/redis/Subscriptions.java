@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +53,7 @@ final class Subscriptions implements Listener {
     }
   }
 
-  private final RedisTraffic traffic;
-  private final Supplier<ConnectionMemory.Loan> loans;
-  private final Runnable wake;
+  private final Session session;
   private final Map<Topic, Channels> topics = new ConcurrentHashMap<>();
   private int sharded; // the number of sharded channels among the topics
   private ConnectionMemory.@Nullable Loan loan; // null while there are no subscriptions
@@ -64,27 +61,20 @@ final class Subscriptions implements Listener {
   // The following fields are guarded by this object's monitor.
   private final Deque<PendingMessage> waiting = new ArrayDeque<>();
   private long waitingBytes;
-  private long overSoftLimitSinceNanos; // when the soft limit was exceeded; 0 while below it
+  private long overSoftLimitSinceNanos; // meaningful only while the soft limit is exceeded
   private boolean isLost;
 
-  /**
-   * Creates an empty set of subscriptions.
-   *
-   * @param wake notifies the connection that a message is queued; must not block
-   */
-  Subscriptions(RedisTraffic traffic, Supplier<ConnectionMemory.Loan> loans, Runnable wake) {
-    this.traffic = traffic;
-    this.loans = loans;
-    this.wake = wake;
+  Subscriptions(Session session) {
+    this.session = session;
   }
 
   boolean isEmpty() {
     return topics.isEmpty();
   }
 
-  /** Returns the subscribed topics of the given kinds. */
-  List<Topic> of(Set<Kind> kinds) {
-    return topics.keySet().stream().filter(topic -> kinds.contains(topic.kind())).toList();
+  /** Returns the subscribed topics of one kind. */
+  List<Topic> of(Kind kind) {
+    return topics.keySet().stream().filter(topic -> topic.kind() == kind).toList();
   }
 
   /**
@@ -110,8 +100,8 @@ final class Subscriptions implements Listener {
     Set<Topic> added = new HashSet<>(more);
     added.removeAll(topics.keySet());
     if (loan == null) {
-      traffic.reserveWaiterSlot();
-      loan = loans.get();
+      session.runner().traffic().reserveWaiterSlot();
+      loan = session.memory().new Loan();
     }
     try {
       loan.take(added.stream().mapToLong(Subscriptions::bytes).sum());
@@ -150,7 +140,7 @@ final class Subscriptions implements Listener {
     if (topics.isEmpty() && loan != null) {
       loan.release();
       loan = null;
-      traffic.releaseWaiterSlot();
+      session.runner().traffic().releaseWaiterSlot();
     }
   }
 
@@ -169,22 +159,18 @@ final class Subscriptions implements Listener {
       if (isLost) {
         return;
       }
+      long now = System.nanoTime();
+      overSoftLimitSinceNanos = waitingBytes > SOFT_LIMIT_BYTES ? overSoftLimitSinceNanos : now;
       waiting.add(next);
       waitingBytes += next.bytes();
-      long now = System.nanoTime();
-      overSoftLimitSinceNanos =
-          waitingBytes <= SOFT_LIMIT_BYTES
-              ? 0
-              : overSoftLimitSinceNanos == 0 ? now : overSoftLimitSinceNanos;
       isLost =
           waitingBytes > HARD_LIMIT_BYTES
-              || overSoftLimitSinceNanos != 0
-                  && now - overSoftLimitSinceNanos > TimeUnit.SECONDS.toNanos(SOFT_LIMIT_SECONDS);
+              || now - overSoftLimitSinceNanos > TimeUnit.SECONDS.toNanos(SOFT_LIMIT_SECONDS);
       if (isLost) {
         waiting.clear();
       }
     }
-    wake.run();
+    session.wake();
   }
 
   /** Returns the estimated size of the queued messages in bytes. */
@@ -206,7 +192,6 @@ final class Subscriptions implements Listener {
         return false;
       }
       waitingBytes -= next.bytes();
-      overSoftLimitSinceNanos = waitingBytes <= SOFT_LIMIT_BYTES ? 0 : overSoftLimitSinceNanos;
     }
     Kind kind = next.topic().kind();
     // Drop the message if the client has unsubscribed since it was queued.

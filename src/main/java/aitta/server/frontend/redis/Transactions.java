@@ -7,13 +7,16 @@ import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.command.CommandRequest.Watched;
 import aitta.server.frontend.redis.command.DataCommand;
-import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.support.concurrent.Stages;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +24,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redis transactions: {@code MULTI}, {@code EXEC}, {@code DISCARD} and {@code WATCH}. Commands are
- * queued in the session until {@code EXEC} sends them to the range leader as one atomic request.
+ * The transactions of one connection: {@code MULTI}, {@code EXEC}, {@code DISCARD} and {@code
+ * WATCH}. Commands are queued here until {@code EXEC} sends them to the range leader as one atomic
+ * request.
  */
 final class Transactions {
   static final Reply QUEUED = Reply.simple("QUEUED");
@@ -37,14 +41,22 @@ final class Transactions {
                   + " READONLY READWRITE UNWATCH")
               .split(" "));
 
-  private Transactions() {}
+  private final Session session;
+  private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // indexed by Redis key
+  private ConnectionMemory.@Nullable Loan watchedLoan; // null while no key is watched
+  private @Nullable String watchedBucket; // the bucket of all watched keys
+  private volatile @Nullable QueuedCommands queued; // null outside of a transaction
+
+  Transactions(Session session) {
+    this.session = session;
+  }
 
   static void addTo(CommandTable table) {
-    table.add("MULTI", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::begin);
-    table.add("EXEC", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::end);
-    table.add("DISCARD", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::discard);
-    table.add("UNWATCH", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::unwatch);
-    table.add(table.get("WATCH").with(Transactions::watch));
+    table.addLocal("MULTI", 1, call -> call.session().transactions().begin());
+    table.add("EXEC", 1, Access.ANY_TOKEN, call -> call.session().transactions().execute(call));
+    table.addLocal("DISCARD", 1, call -> call.session().transactions().discard());
+    table.addLocal("UNWATCH", 1, call -> call.session().transactions().unwatch());
+    table.replace("WATCH", call -> call.session().transactions().watch(call));
   }
 
   /** The commands queued since {@code MULTI}, and the memory reserved for them. */
@@ -69,20 +81,6 @@ final class Transactions {
       this.bucket = bucket;
     }
 
-    int databaseBefore() {
-      return databaseBefore;
-    }
-
-    /** Records that a command was rejected, so that {@code EXEC} will abort the transaction. */
-    void fail() {
-      isBroken = true;
-    }
-
-    /** Releases the memory reserved for the queued commands. */
-    void giveBack() {
-      loan.release();
-    }
-
     List<List<byte[]>> commands() {
       return commands;
     }
@@ -90,10 +88,32 @@ final class Transactions {
     @Nullable String bucket() {
       return bucket;
     }
+  }
 
-    int size() {
-      return commands.size();
+  boolean isOpen() {
+    return queued != null;
+  }
+
+  /** Returns the number of queued commands, or -1 outside of a transaction, on any thread. */
+  int size() {
+    QueuedCommands open = queued;
+    return open == null ? -1 : open.commands.size();
+  }
+
+  /** Marks the open transaction, if any, as failed, so that {@code EXEC} will abort it. */
+  void fail() {
+    if (queued != null) {
+      queued.isBroken = true;
     }
+  }
+
+  /** Forgets the open transaction and the watched keys. */
+  void clear() {
+    if (queued != null) {
+      queued.loan.release();
+      queued = null;
+    }
+    unwatch();
   }
 
   /** Returns whether a command runs immediately inside a transaction instead of being queued. */
@@ -102,9 +122,8 @@ final class Transactions {
   }
 
   /** Queues a command in the open transaction, and returns {@code QUEUED} or an error. */
-  static Reply queue(Invocation call) {
-    Session session = call.session();
-    QueuedCommands waiting = Objects.requireNonNull(session.queuedCommands());
+  Reply queue(Invocation call) {
+    QueuedCommands waiting = Objects.requireNonNull(queued);
     try {
       List<byte[]> command = ScriptRequests.prepared(call);
       String name = Arguments.word(command.get(0));
@@ -124,7 +143,7 @@ final class Transactions {
       waiting.loan.takeCommand(command);
       waiting.commands.add(command);
     } catch (RedisError e) {
-      waiting.fail();
+      fail();
       return Reply.error(String.valueOf(e.getMessage()));
     }
     return QUEUED;
@@ -134,66 +153,79 @@ final class Transactions {
     return DataCommands.find(Arguments.word(command.get(0))) != null;
   }
 
-  private static CompletionStage<Reply> begin(Invocation call) {
-    if (call.session().queuedCommands() != null) {
+  private Reply begin() {
+    if (isOpen()) {
       throw new RedisError("ERR MULTI calls can not be nested");
     }
-    call.session().beginTransaction();
-    return Reply.OK.now();
+    queued = new QueuedCommands(session.memory().new Loan(), session.database(), watchedBucket);
+    return Reply.OK;
   }
 
-  private static CompletionStage<Reply> discard(Invocation call) {
-    if (call.session().queuedCommands() == null) {
+  private Reply discard() {
+    if (queued == null) {
       throw new RedisError("ERR DISCARD without MULTI");
     }
-    call.session().discardTransaction();
-    return Reply.OK.now();
+    session.select(queued.databaseBefore);
+    clear();
+    return Reply.OK;
   }
 
-  private static CompletionStage<Reply> unwatch(Invocation call) {
-    call.session().unwatch();
-    return Reply.OK.now();
+  private Reply unwatch() {
+    watched.clear();
+    watchedBucket = null;
+    if (watchedLoan != null) {
+      watchedLoan.release();
+      watchedLoan = null;
+    }
+    return Reply.OK;
   }
 
-  private static CompletionStage<Reply> watch(Invocation call) {
-    if (call.session().queuedCommands() != null) {
+  private CompletionStage<Reply> watch(Invocation call) {
+    if (isOpen()) {
       throw new RedisError("ERR WATCH inside MULTI is not allowed");
     }
     List<byte[]> keys = call.from(1);
     String bucket = call.session().bucket();
-    String before = call.session().watchedBucket();
-    if (before != null && !before.equals(bucket)) {
+    if (watchedBucket != null && !watchedBucket.equals(bucket)) {
       throw new RedisError("ERR keys of another database are watched; send UNWATCH first");
     }
     return call.ask(bucket, call.routingKeyOf(keys), true, call.arguments())
-        .thenApply(
-            changes -> {
-              changes.number();
-              List<Watched> watched = new ArrayList<>();
-              keys.forEach(key -> watched.add(new Watched(key, changes.number())));
-              call.session().watch(bucket, watched);
-              return Reply.OK;
-            });
+        .thenApply(changes -> watch(bucket, keys, changes));
   }
 
-  private static CompletionStage<Reply> end(Invocation call) {
-    Session session = call.session();
+  /** Adds watched keys. Fails without adding any if they would exceed the memory limit. */
+  private Reply watch(String bucket, List<byte[]> keys, EncodedReply changes) {
+    List<byte[]> added =
+        keys.stream().filter(key -> !watched.containsKey(ByteBuffer.wrap(key))).toList();
+    watchedLoan = watchedLoan == null ? session.memory().new Loan() : watchedLoan;
+    if (!added.isEmpty()) {
+      watchedLoan.takeCommand(added);
+    }
+    watchedBucket = bucket;
+    changes.number(); // Skip the length of the array.
+    keys.forEach(
+        key -> watched.putIfAbsent(ByteBuffer.wrap(key), new Watched(key, changes.number())));
+    return Reply.OK;
+  }
+
+  private CompletionStage<Reply> execute(Invocation call) {
     if (call.transaction() != null) {
       // This is a retry after an attempt that had no effect.
       session.select(call.transaction().databaseAfter);
       return run(call, call.transaction());
     }
-    QueuedCommands waiting = session.queuedCommands();
+    QueuedCommands waiting = queued;
     if (waiting == null) {
       throw new RedisError("ERR EXEC without MULTI");
     }
     if (waiting.isBroken) {
-      session.discardTransaction();
+      discard();
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
-    waiting.watched = session.watched();
+    waiting.watched = List.copyOf(watched.values());
     waiting.databaseAfter = session.database();
-    session.endTransaction();
+    queued = null;
+    unwatch();
     call.transaction(waiting);
     return run(call, waiting);
   }
@@ -201,9 +233,7 @@ final class Transactions {
   private static CompletionStage<Reply> run(Invocation call, QueuedCommands waiting) {
     String bucket = waiting.bucket == null ? call.session().bucket() : waiting.bucket;
     List<List<byte[]>> onData = waiting.commands.stream().filter(Transactions::isOnData).toList();
-    // Call run inside thenCompose, so that the memory is released even if run throws.
-    return CompletableFuture.completedStage(onData)
-        .thenCompose(commands -> run(call, bucket, commands, waiting.watched))
+    return Stages.start(() -> run(call, bucket, onData, waiting.watched))
         .thenCompose(
             reply -> {
               boolean isDone = reply[0] == '*' && reply[1] != '-';
@@ -216,7 +246,7 @@ final class Transactions {
             })
         .whenComplete(
             (reply, failure) -> {
-              waiting.giveBack();
+              waiting.loan.release();
               if (failure != null && !call.hasWritten()) {
                 call.session().select(waiting.databaseBefore);
               }
@@ -239,7 +269,8 @@ final class Transactions {
     byte[] routingKey = call.routingKeyOf(keys);
     boolean isOnlyReading = isRead;
     // EXEC is admitted only here, because it must end the transaction even if it is refused.
-    return call.admitted(isRead, () -> call.ask(bucket, routingKey, isOnlyReading, request));
+    return call.runner()
+        .admitOnce(call, isRead, () -> call.ask(bucket, routingKey, isOnlyReading, request));
   }
 
   /**

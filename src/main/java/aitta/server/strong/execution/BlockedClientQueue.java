@@ -77,8 +77,8 @@ final class BlockedClientQueue {
   private final Map<Long, BlockedClient> byClient = new HashMap<>();
   private final Map<Key, TreeSet<BlockedClient>> byKey = new HashMap<>();
   private final Map<NodeId, Long> heardNanos = new HashMap<>();
-  // The nodes that have been asked to confirm that they are alive, and have not responded yet.
-  private final Set<NodeId> probed = new HashSet<>();
+  // The node that has been asked to confirm that it is alive, and has not responded yet.
+  private @Nullable NodeId probed;
   private final Set<NodeId> unreachable = new HashSet<>();
   // The keys that have changed since the leader last tried to serve the clients blocked on them.
   private final Set<Key> changed = new LinkedHashSet<>();
@@ -111,7 +111,7 @@ final class BlockedClientQueue {
    * changed, and no liveness check of a client's node is pending.
    */
   boolean isReady() {
-    return !changed.isEmpty() && probed.isEmpty();
+    return !changed.isEmpty() && probed == null;
   }
 
   /**
@@ -120,7 +120,7 @@ final class BlockedClientQueue {
    * blocked.
    */
   boolean isHeld() {
-    return !probed.isEmpty();
+    return probed != null;
   }
 
   /**
@@ -128,18 +128,16 @@ final class BlockedClientQueue {
    * for the local node.
    */
   boolean isBeingProbed(@Nullable NodeId node) {
-    return probedClient == null && probed.contains(node);
+    return probedClient == null && probed != null && probed.equals(node);
   }
 
   /** Records that a request has arrived from a node, which may complete a liveness check. */
   void heard(LeaderRequest request) {
     heardNanos.put(request.from(), clock.nanos());
     unreachable.remove(request.from());
-    if (probed.contains(request.from())) {
-      confirmed = request.from();
-    }
-    if (probedClient == null) {
-      probed.remove(request.from());
+    if (probed != null && probed.equals(request.from())) {
+      confirmed = probed;
+      probed = probedClient == null ? null : probed;
     }
     if (request.request() instanceof Request.RunCommands run && run.waiter() != null) {
       BlockedClient blocked = byClient.get(waiterOf(run).id());
@@ -155,7 +153,7 @@ final class BlockedClientQueue {
    */
   private void update(BlockedClient blocked, LeaderRequest request, Request.RunCommands run) {
     if (run.commands().length == 0 || waiterOf(run).number() > waiterOf(blocked.run()).number()) {
-      remove(blocked);
+      remove(waiterOf(blocked.run()));
     } else if (request.isLate(clock.nanos())) {
       return;
     } else {
@@ -174,7 +172,7 @@ final class BlockedClientQueue {
   }
 
   private void endLivenessCheck() {
-    probed.clear();
+    probed = null;
     probedClient = null;
   }
 
@@ -186,12 +184,12 @@ final class BlockedClientQueue {
   }
 
   /**
-   * Drops the blocked clients of every node that was asked to confirm that it is alive and did not
+   * Drops the blocked clients of the node that was asked to confirm that it is alive and did not
    * respond in time. A node that was only slow resends its clients' commands later.
    */
   void onLivenessTimeout() {
     for (BlockedClient blocked : List.copyOf(byClient.values())) {
-      if (probed.contains(blocked.request().from())) {
+      if (probed != null && probed.equals(blocked.request().from())) {
         giveUp(blocked);
       }
     }
@@ -199,7 +197,7 @@ final class BlockedClientQueue {
   }
 
   private void giveUp(BlockedClient blocked) {
-    remove(blocked);
+    remove(waiterOf(blocked.run()));
     blocked.request().redirect(null);
   }
 
@@ -212,18 +210,14 @@ final class BlockedClientQueue {
    *     request
    */
   Outcome run(LeaderRequest request, Request.RunCommands run, ObjectStore objects) {
-    if (isSuperseded(run, objects)) {
-      return new Outcome.Blocked(List.of(), run.commands());
-    }
-    // An empty command cancels the wait of a client that has disconnected.
-    if (run.commands().length == 0) {
-      BlockedClient before = byClient.get(waiterOf(run).id());
-      if (before != null) {
-        remove(before);
+    if (!isSuperseded(run, objects)) {
+      if (run.commands().length > 0) {
+        return executed(request, run, once(run, objects));
       }
-      return new Outcome.Blocked(List.of(), run.commands());
+      // An empty command cancels the wait of a client that has disconnected.
+      remove(waiterOf(run));
     }
-    return executed(request, run, once(run, objects));
+    return new Outcome.Blocked(List.of(), run.commands());
   }
 
   /** Returns whether the command's client has since sent a newer command. */
@@ -237,10 +231,7 @@ final class BlockedClientQueue {
   /** Queues the client if the result of {@link #once} says so, and returns the response. */
   Outcome executed(LeaderRequest request, Request.RunCommands run, Outcome outcome) {
     Request.Waiter client = waiterOf(run);
-    BlockedClient before = byClient.get(client.id());
-    if (before != null) {
-      remove(before);
-    }
+    BlockedClient before = remove(client);
     if (!(outcome instanceof Outcome.Blocked blockedOutcome)) {
       return outcome;
     }
@@ -299,8 +290,11 @@ final class BlockedClientQueue {
     }
   }
 
-  private void remove(BlockedClient blocked) {
-    byClient.remove(waiterOf(blocked.run()).id());
+  private @Nullable BlockedClient remove(Request.Waiter client) {
+    BlockedClient blocked = byClient.remove(client.id());
+    if (blocked == null) {
+      return null;
+    }
     bytes -= blocked.run().commands().length;
     for (Key key : blocked.keys()) {
       TreeSet<BlockedClient> queue = byKey.get(key);
@@ -309,6 +303,7 @@ final class BlockedClientQueue {
         changed.remove(key);
       }
     }
+    return blocked;
   }
 
   /**
@@ -320,8 +315,7 @@ final class BlockedClientQueue {
   void serve(ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
     if (confirmed != null) {
       // The response may have waited for a commit. If that wait counted, no check could succeed on
-      // a
-      // busy range whose commits are slow.
+      // a busy range whose commits are slow.
       heardNanos.put(confirmed, clock.nanos());
       confirmed = null;
     }
@@ -367,7 +361,7 @@ final class BlockedClientQueue {
       }
       boolean isLate = !blocked.run().isRead() && blocked.request().isLate(clock.nanos());
       if (isLate || !isAlive(node)) {
-        probed.add(node);
+        probed = node;
         probedClient = isLate ? waiterOf(blocked.run()).id() : null;
         blocked.request().redirect(self);
         startLivenessTimer.accept(LIVENESS_TIMEOUT_MILLIS);
@@ -385,7 +379,7 @@ final class BlockedClientQueue {
       if (outcome instanceof Outcome.Blocked) {
         objects.takeChanged(); // discard the changes that were rolled back
       } else {
-        remove(blocked);
+        remove(waiterOf(blocked.run()));
         answer.accept(blocked.request(), outcome);
       }
       blocked = queue.higher(blocked);

@@ -551,8 +551,7 @@ public final class LeaderExecution {
           List.of(
               answer(request, outcome, ended.objects()).executedIn(clock.nanos() - longRunNanos));
       // Serve blocked clients only in the next entry. This entry's timestamp dates from the start
-      // of
-      // the long-running request, so a lock acquired in this entry would expire too early.
+      // of the long-running request, so a lock acquired in this entry would expire too early.
       blockedClients.note(ended.objects());
       return end(position, ended.objects(), answers, ended.memory());
     } catch (RuntimeException e) {

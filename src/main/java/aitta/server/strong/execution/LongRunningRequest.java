@@ -35,8 +35,6 @@ final class LongRunningRequest {
   private final Permit worker;
   private final Permit memory;
   private final Meter meter;
-  private boolean hasAskedForWorker;
-  private boolean hasAskedForMemory;
 
   // These fields are null until the request begins.
   private @Nullable Position position;
@@ -67,18 +65,12 @@ final class LongRunningRequest {
 
   /** Queues for a thread and then for memory, and returns whether the request has both. */
   boolean acquire() {
-    if (!hasAskedForWorker) {
-      hasAskedForWorker = true;
-      worker.acquireOrWait(1, wake);
-    }
-    if (worker.bytes() == 0) {
-      return false;
-    }
-    if (!hasAskedForMemory && claim > 0) {
-      hasAskedForMemory = true;
-      memory.acquireOrWait(claim, wake);
-    }
-    return memory.bytes() >= claim;
+    return acquire(worker, 1) && acquire(memory, claim);
+  }
+
+  private boolean acquire(Permit permit, long size) {
+    // The order matters, because another thread may grant a waiting permit at any time.
+    return !permit.isWaiting() && (permit.bytes() >= size || permit.acquireOrWait(size, wake));
   }
 
   /**

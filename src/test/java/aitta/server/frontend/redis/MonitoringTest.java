@@ -77,7 +77,7 @@ class MonitoringTest {
           .isEqualTo(number(before, "total_error_replies") + 1);
       assertThat(after)
           .containsEntry("maxmemory_policy", "noeviction")
-          .containsEntry("tcp_port", "" + REDIS.server.address().getPort())
+          .containsEntry("tcp_port", "" + REDIS.port())
           .containsEntry("db0", "keys=2,expires=1");
     }
   }

@@ -43,7 +43,8 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   volatile Sentinel.View sentinelView = new Sentinel.View(new NodeId("n0"), List.of(), 1, 1);
   final Sentinel sentinel =
       new Sentinel("mymaster", () -> sentinelView, channels.of(0)::announceMaster);
-  final RedisServer server;
+  final RedisPorts server;
+  private final int port;
   final RedisTraffic traffic;
   final AdmissionQueue admission;
   final AtomicInteger droppedWrites = new AtomicInteger();
@@ -123,20 +124,24 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
             admissionNanos,
             () -> unseen.toNanos(),
             settings.http().maxRequestsInFlight());
-    server =
-        RedisServer.bind(
-                TestHttpServer.SYSTEM,
-                new InetSocketAddress("127.0.0.1", 0),
-                settings,
-                backend,
-                admission,
-                () -> channels.of(0),
-                protection,
-                nodes,
-                sentinel,
-                traffic)
-            .toCompletableFuture()
-            .join();
+    server = new RedisPorts(traffic);
+    CommandRunner runner =
+        new CommandRunner(
+            CommandTable.all(),
+            settings,
+            backend,
+            () -> channels.of(0),
+            admission,
+            protection,
+            traffic,
+            nodes,
+            sentinel,
+            TestHttpServer.SYSTEM.dispatcher());
+    port =
+        server
+            .open(TestHttpServer.SYSTEM, new InetSocketAddress("127.0.0.1", 0), runner)
+            .join()
+            .getPort();
   }
 
   @Override
@@ -182,7 +187,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   }
 
   public int port() {
-    return server.address().getPort();
+    return port;
   }
 
   public RespClient connect() {

@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.strong.row.Notice;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.config.TimeFactor;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -135,23 +137,17 @@ final class SubscriptionInterests {
   private CompletableFuture<Void> announce() {
     long[] slots = announced.toLongArray();
     List<CompletableFuture<?>> all = new ArrayList<>();
-    others
-        .get()
-        .forEach(
-            (node, itsStart) -> {
-              List<Long> known = List.of(itsStart, version);
-              if (!known.equals(noted.get(node))) {
-                all.add(
-                    peers
-                        .request(
-                            node,
-                            id ->
-                                new ChannelMessage.AnnounceSubscriptions(
-                                    id, start, known.get(1), slots),
-                            timeFactor.dilateMillis(TIMEOUT_MILLIS))
-                        .thenAccept(reply -> noted(node, known, reply != null)));
-              }
-            });
+    long sent = version;
+    LongFunction<PeerMessage.PeerRequest> request =
+        id -> new ChannelMessage.AnnounceSubscriptions(id, start, sent, slots);
+    for (Map.Entry<NodeId, Long> other : others.get().entrySet()) {
+      NodeId node = other.getKey();
+      List<Long> known = List.of(other.getValue(), sent);
+      if (!known.equals(noted.get(node))) {
+        var response = peers.request(node, request, timeFactor.dilateMillis(TIMEOUT_MILLIS));
+        all.add(response.thenAccept(reply -> noted(node, known, reply != null)));
+      }
+    }
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
   }
 
