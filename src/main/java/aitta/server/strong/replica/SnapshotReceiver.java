@@ -75,6 +75,7 @@ final class SnapshotReceiver {
   private long requestId; // of the request for that chunk, or 0
   private long requestedNanos;
   private int silentRequests;
+  private Runnable keepAlive = () -> {};
 
   /**
    * Creates an idle receiver.
@@ -186,6 +187,11 @@ final class SnapshotReceiver {
         from = rows.next();
         phase = Phase.READY;
         if (from.length == 0) {
+          // A leader of release 1.1.0 keeps the later entries only while it gets chunk requests.
+          int range = staged.rows().table().range();
+          StrongMessage.FetchObjects noRows =
+              new StrongMessage.FetchObjects(reply.id(), range, SnapshotChunk.END, 1);
+          keepAlive = () -> peers.ask(source, noRows, 0);
           leader = null;
           load(from);
         }
@@ -227,6 +233,7 @@ final class SnapshotReceiver {
     if (written.isLast()) {
       end();
     } else {
+      keepAlive.run();
       load(written.rows().next());
     }
   }

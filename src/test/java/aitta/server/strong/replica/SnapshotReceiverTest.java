@@ -19,10 +19,14 @@ import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,12 +49,13 @@ class SnapshotReceiverTest {
           (from, request, deadline, reply) -> {},
           (to, envelope) -> requests.add((FetchObjects) envelope.message()),
           DirectRef::of);
+  @TempDir private Path directory;
   private StateStore store;
   private List<SnapshotReceiver> ranges;
   private SnapshotReceiver first;
 
   @BeforeEach
-  void open(@TempDir Path directory) {
+  void open() {
     store = StateStore.open(directory, StateSettings.defaults());
     ranges = List.of(receiver(0), receiver(1), receiver(2));
     first = ranges.get(0);
@@ -115,7 +120,26 @@ class SnapshotReceiverTest {
     first.begin(new NodeId("other"));
     first.onInstalled(first.part());
     assertThat(first.part().from()).isEqualTo(row(2));
-    assertThat(requests).hasSize(2);
+    assertThat(requests)
+        .as("two chunks, and an empty request that keeps the leader's transfer open")
+        .extracting(FetchObjects::from)
+        .containsExactly(new byte[0], row(2), SnapshotChunk.END);
+  }
+
+  @Test
+  void chunksAreDeletedWithoutBeingRead() throws IOException {
+    StagedSnapshot staged = new StagedSnapshot(new LogRepair(TableId.log(0), store));
+    byte[] chunk = new byte[1 << 20];
+    new Random(1).nextBytes(chunk);
+    staged.put(new byte[0], chunk);
+    store.flush();
+    try (DirectoryStream<Path> blobs = Files.newDirectoryStream(directory, "*.blob")) {
+      Files.write(blobs.iterator().next(), new byte[0]);
+    }
+
+    staged.delete();
+
+    assertThat(hasRows()).isFalse();
   }
 
   @ParameterizedTest
