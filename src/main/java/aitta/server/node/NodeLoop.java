@@ -288,8 +288,13 @@ public final class NodeLoop {
       await(CompletableFuture.anyOf(stopped, terminated), STOP_TIMEOUT);
     }
     system.terminate();
-    if (!await(terminated, limit)) {
-      LOG.warn("The actor system did not terminate cleanly within {}", limit);
+    terminated.exceptionally(
+        failure -> {
+          LOG.warn("The actor system did not terminate cleanly", failure);
+          return Done.getInstance();
+        });
+    if (!await(terminated, limit) && !terminated.isDone()) {
+      LOG.warn("The actor system did not terminate within {}", limit);
     }
   }
 }
