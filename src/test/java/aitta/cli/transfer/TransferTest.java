@@ -294,10 +294,9 @@ class TransferTest {
     export("from", format).to(whole, Transfers.checkpointPath(whole), false);
     Path file = folder.resolve("file");
     Path checkpointFile = Transfers.checkpointPath(file);
-    AtomicInteger batches = new AtomicInteger();
     cluster.intercept(
         request ->
-            request.path().equals("/v1/batch") && batches.incrementAndGet() > 5
+            request.path().equals("/v1/batch") && request.text().contains("key-1100")
                 ? ScriptedResponse.problem(400, "invalid-request")
                 : null);
     assertThatThrownBy(() -> export("from", format).to(file, checkpointFile, false))
