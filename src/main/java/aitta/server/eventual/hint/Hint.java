@@ -10,8 +10,7 @@ import aitta.core.version.SiblingsFormat;
  *
  * <p>Format 1 consists of the format byte, the time and the siblings.
  *
- * @param sinceMillis when the hint was created or all its versions were last replaced, in ms since
- *     1970
+ * @param sinceMillis when the hint last gained a version, in ms since 1970
  * @param siblings the versions; empty only in {@link #DELETED}, which marks a deletion that is not
  *     yet durable
  */

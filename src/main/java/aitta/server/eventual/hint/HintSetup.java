@@ -40,12 +40,13 @@ public record HintSetup(
    * hints first, but it cannot see hints in a copied data directory or a damaged table.
    *
    * <p>Suppose that A is restored from a copy that holds the hint x = 1 for C. Since the copy was
-   * made, x has been deleted and its tombstone removed. Delivering the hint would bring x back.
+   * made, x has been deleted and its tombstone removed. Delivering the hint would bring x back. A
+   * key is collected only as a whole, so one recent version makes its older siblings safe too.
    *
    * @param isCopied whether the directory was copied or has lost data; if so, outdated hints are
    *     dropped at startup
-   * @param beforeMillis hints created before this time, in ms since 1970, are outdated; it is the
-   *     current time minus the tombstone grace period
+   * @param beforeMillis hints last written before this time, in ms since 1970, are outdated; it is
+   *     the current time minus the tombstone grace period
    */
   public record Outdated(boolean isCopied, LongSupplier beforeMillis) {
     /** A hint that is dated far ahead is outdated too, because its age is unknown. */

@@ -82,8 +82,7 @@ final class PendingHints {
         add(id, hint, hint.sizeBound());
       }
     } else if (!current.siblings().includes(incoming)) {
-      long since = incoming.replacesAllOf(current.siblings()) ? nowMillis : current.sinceMillis();
-      Hint hint = new Hint(since, current.siblings().join(incoming));
+      Hint hint = new Hint(nowMillis, current.siblings().join(incoming));
       add(id, hint, hint.sizeBound() - current.sizeBound());
     }
   }

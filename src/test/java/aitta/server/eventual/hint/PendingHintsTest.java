@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
-import aitta.core.version.Version;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.support.memory.Account;
 import java.util.Map;
@@ -31,12 +29,10 @@ class PendingHintsTest {
 
   /** A copied data directory drops hints by this time. */
   @Test
-  void hintCountsAsNewOnceAllItsVersionsAreReplaced() {
-    assertThat(pending.get(ID).sinceMillis()).isEqualTo(1);
-    Siblings held = pending.get(ID).siblings();
-    Version delete = Version.tombstone(new Dot(3 << 20, 1), held.highestTimestamp() + 1, false);
-    pending.store(ID, pending.get(ID), held.write(held.context(), delete), 3);
-    assertThat(pending.get(ID).sinceMillis()).isEqualTo(3);
+  void hintCountsAsNewOnceItGainsAVersion() {
+    pending.store(ID, pending.get(ID), ADDED, 3);
+    assertThat(pending.get(ID).siblings().versions()).hasSize(2);
+    assertThat(pending.get(ID).sinceMillis()).isEqualTo(2);
   }
 
   @Test
