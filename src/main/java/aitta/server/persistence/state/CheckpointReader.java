@@ -10,9 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
 
 /**
  * Provides read-only access to a checkpoint of a {@link StateStore}. All calls block.
@@ -37,19 +34,6 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
    */
   public static CheckpointReader open(Path directory) {
     return new CheckpointReader(StateStore.open(directory, settings(), StateStore.Mode.READ_ONLY));
-  }
-
-  /**
-   * Creates a checkpoint in {@code target}, using hard links if it is on the same disk.
-   *
-   * @throws aitta.server.persistence.state.table.DiskFullException if the disk is full
-   */
-  static void createCheckpoint(RocksDB rocks, Path target) {
-    try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
-      checkpoint.createCheckpoint(target.toString());
-    } catch (RocksDBException e) {
-      throw RocksErrors.of(e, "making a checkpoint in " + target, Set.of());
-    }
   }
 
   /** Returns settings with small caches, because each row is read only once. */

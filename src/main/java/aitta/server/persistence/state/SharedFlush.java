@@ -1,6 +1,6 @@
 package aitta.server.persistence.state;
 
-import java.util.concurrent.locks.Condition;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedFlush {
   private final Runnable flush;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition ended = lock.newCondition();
-  private boolean running;
-  private long begun;
-  private long succeeded;
-  private long failed;
+  private final ReentrantLock lock = new ReentrantLock(true);
+  private final AtomicLong begun = new AtomicLong();
+  private long ended;
   private @Nullable RuntimeException failure;
 
   /**
@@ -35,46 +32,24 @@ final class SharedFlush {
    * @throws RuntimeException the exception of that flush, if it failed
    */
   void run() {
+    long wanted = begun.get() + 1;
     lock.lock();
     try {
-      long wanted = begun + 1;
-      while (succeeded < wanted) {
-        if (failed >= wanted) {
-          throw failure;
+      if (ended < wanted) {
+        begun.incrementAndGet();
+        try {
+          flush.run();
+          failure = null;
+        } catch (RuntimeException e) {
+          failure = e;
         }
-        if (running) {
-          ended.awaitUninterruptibly();
-        } else {
-          flushOnce();
-        }
+        ended = begun.get();
+      }
+      if (failure != null) {
+        throw failure;
       }
     } finally {
       lock.unlock();
-    }
-  }
-
-  /** Runs one flush. Called with the lock held, and releases it during the flush. */
-  private void flushOnce() {
-    long mine = ++begun;
-    running = true;
-    lock.unlock();
-    RuntimeException problem = null;
-    boolean done = false;
-    try {
-      flush.run();
-      done = true;
-    } catch (RuntimeException e) {
-      problem = e;
-    } finally {
-      lock.lock();
-      running = false;
-      if (done) {
-        succeeded = mine;
-      } else if (problem != null) {
-        failed = mine;
-        failure = problem;
-      }
-      ended.signalAll();
     }
   }
 }

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
@@ -97,6 +98,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   private final Map<TableId, TableState> tables = new ConcurrentHashMap<>();
   private final Set<TableId> droppedUnflushed = ConcurrentHashMap.newKeySet();
   private final Set<TableId> withSuspectBlobs = ConcurrentHashMap.newKeySet();
+  private final Set<Map.Entry<String, TableId>> reportedBlobs = ConcurrentHashMap.newKeySet();
   private final Set<TableScan> scans = ConcurrentHashMap.newKeySet();
   private Optional<StorageException> listingFailure = Optional.empty();
 
@@ -375,9 +377,11 @@ public final class StateStore implements RowStore, AutoCloseable {
     Path target = TemporaryCheckpoints.newPath(directory);
     flush();
     long stamp = guard.enter();
-    try {
-      CheckpointReader.createCheckpoint(rocks, target);
+    try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
+      checkpoint.createCheckpoint(target.toString());
       return target;
+    } catch (RocksDBException e) {
+      throw RocksErrors.of(e, "making a checkpoint in " + target, Set.of());
     } finally {
       guard.leave(stamp);
     }
@@ -495,10 +499,14 @@ public final class StateStore implements RowStore, AutoCloseable {
 
   /**
    * Acts like {@link #suspect}, and has the tables' large values written again, because a damaged
-   * blob file may be readable only as long as it is cached.
+   * blob file may be readable only as long as it is cached. Once is enough for each file and table.
    */
-  public void suspectBlobs(Set<TableId> suspects) {
-    withSuspectBlobs.addAll(suspects.isEmpty() ? tables() : suspects);
+  public void suspectBlobs(String file, Set<TableId> suspects) {
+    for (TableId table : suspects.isEmpty() ? tables() : suspects) {
+      if (reportedBlobs.add(Map.entry(file, table))) {
+        withSuspectBlobs.add(table);
+      }
+    }
     suspect(suspects);
   }
 

@@ -3,10 +3,13 @@ package aitta.server.persistence.state;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -49,8 +52,7 @@ final class StoreErrors {
    */
   StorageException of(RocksDBException e, String doing, Set<TableId> tables) {
     boolean isDamage = RocksErrors.isCorruption(e);
-    Set<TableId> affected =
-        isDamage ? LiveFiles.tablesIn(rocks, RocksErrors.file(e), tables) : Set.of();
+    Set<TableId> affected = isDamage ? tablesIn(RocksErrors.file(e), tables) : Set.of();
     StorageException error = RocksErrors.ofWrite(e, doing, affected);
     if (isDamage && damage == null) {
       damage = (CorruptionException) error;
@@ -67,9 +69,23 @@ final class StoreErrors {
     if (RocksErrors.isCorruption(e) || RocksErrors.code(e) == Status.Code.IOError) {
       suspects.add(table);
       // A seek can fail in the file of the following table.
-      suspects.addAll(LiveFiles.tablesIn(rocks, RocksErrors.file(e), Set.of()));
+      suspects.addAll(tablesIn(RocksErrors.file(e), Set.of()));
     }
     return RocksErrors.of(e, doing + " " + table, Set.of(table));
+  }
+
+  /** Returns the tables that may have rows in a live SST file, or none for any other file. */
+  private Set<TableId> tablesIn(@Nullable String file, Set<TableId> known) {
+    for (LiveFileMetaData live : rocks.getLiveFilesMetaData()) {
+      if (file != null && live.fileName().endsWith(file)) {
+        TableId first = RowKeys.table(live.smallestKey());
+        TableId last = RowKeys.table(live.largestKey());
+        TreeSet<TableId> all = new TreeSet<>(known);
+        all.addAll(List.of(first, last)); // A table whose mark is corrupt is not known.
+        return all.subSet(first, true, last, true);
+      }
+    }
+    return Set.of();
   }
 
   /** Returns the live set of the tables that have to be verified. */

@@ -65,7 +65,7 @@ public record DataFiles(
       journal.rollOver().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
       checkpointer.checkpointAbove(0);
     } else if (name.endsWith(".blob")) {
-      store.suspectBlobs(suspects.get());
+      store.suspectBlobs(name, suspects.get());
     } else if (name.endsWith(".sst")) {
       store.suspect(suspects.get());
     } else if (verify(name).isEmpty()) {

@@ -2,7 +2,9 @@ package aitta.server.persistence.state;
 
 import java.lang.reflect.Field;
 import java.nio.file.Path;
+import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /**
  * Simulates the best case after a crash of a store: everything that was written to RocksDB
@@ -19,8 +21,10 @@ public final class CrashedStore {
     try {
       Field rocks = StateStore.class.getDeclaredField("rocks");
       rocks.setAccessible(true);
-      CheckpointReader.createCheckpoint((RocksDB) rocks.get(store), folder);
-    } catch (ReflectiveOperationException e) {
+      try (Checkpoint checkpoint = Checkpoint.create((RocksDB) rocks.get(store))) {
+        checkpoint.createCheckpoint(folder.toString());
+      }
+    } catch (ReflectiveOperationException | RocksDBException e) {
       throw new AssertionError(e);
     }
     return StateStore.open(folder, StateSettings.defaults());

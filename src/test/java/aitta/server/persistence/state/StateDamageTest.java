@@ -415,8 +415,13 @@ class StateDamageTest {
       assertThat(unreadableRows(store)).isZero();
       Path blobs = files(directory, ".blob").get(0);
       flip(blobs, Files.size(blobs) - 32); // This is the start of the footer.
-      store.suspectBlobs(Set.of());
+      store.suspectBlobs(blobs.toString(), Set.of());
       store.isolateDamage();
+
+      long changes = store.compactor().changes();
+      store.suspectBlobs(blobs.toString(), Set.of());
+      store.isolateDamage();
+      assertThat(store.compactor().changes()).as("after the next scrub").isEqualTo(changes);
     }
     assertThat(damageNoticed("after the repair")).isFalse();
   }
@@ -696,7 +701,8 @@ class StateDamageTest {
         RocksDB rocks = RocksDB.openReadOnly(options, directory.toString())) {
       List<String> found = new ArrayList<>();
       for (LiveFileMetaData live : rocks.getLiveFilesMetaData()) {
-        if (LiveFiles.tablesIn(rocks, live.fileName(), expected.keySet()).equals(Set.of(table))) {
+        if (RowKeys.table(live.smallestKey()).equals(table)
+            && RowKeys.table(live.largestKey()).equals(table)) {
           found.add(live.fileName().substring(1));
         }
       }
