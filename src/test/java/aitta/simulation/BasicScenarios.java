@@ -105,6 +105,11 @@ final class BasicScenarios {
         seed, random, nodes(random), draws -> keysOfOneRange(8, draws), Script::damagedReplicas);
   }
 
+  static Plan outdatedSurvivor(long seed, SplittableRandom random) {
+    return plan(
+        seed, random, nodes(random), draws -> keysOfOneRange(8, draws), Script::outdatedSurvivor);
+  }
+
   private static List<Key> keysOfOneRange(int count, SplittableRandom random) {
     int range = random.nextInt(SimulatedCluster.RANGES);
     return Stream.iterate(0, i -> i + 1)

@@ -8,6 +8,8 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.replica.RecoveryProtocol.ApplyVerdict;
+import aitta.server.eventual.replica.RecoveryProtocol.Verdict;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.persistence.state.table.TableId;
@@ -179,7 +181,10 @@ final class OwnerBugs {
               if (statistics.of(range).filter(where).isPresent()) {
                 replicas
                     .of(range)
-                    .ifPresent(replica -> replicas.caughtUp(range, replica.incarnation()));
+                    .ifPresent(
+                        replica ->
+                            replicas.send(
+                                range, new ApplyVerdict(Verdict.CAUGHT_UP, replica.incarnation())));
               }
             },
             "of");

@@ -5,6 +5,8 @@ import aitta.core.request.ListOutcome;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.replica.RecoveryProtocol.ApplyVerdict;
+import aitta.server.eventual.replica.RecoveryProtocol.Verdict;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.persistence.state.table.RowStore;
 import java.lang.reflect.InvocationTargetException;
@@ -123,7 +125,9 @@ final class ReplicaBugs {
                         .of((int) arguments[0])
                         .ifPresent(
                             replica ->
-                                replicas.caughtUp((int) arguments[0], replica.incarnation())),
+                                replicas.send(
+                                    (int) arguments[0],
+                                    new ApplyVerdict(Verdict.CAUGHT_UP, replica.incarnation()))),
                 "of");
       }
     };

@@ -195,7 +195,9 @@ enum Scenario {
    */
   MUTUAL_REMOVAL(WholeNodeScenarios::mutualRemoval),
   /** An operator gives up the region that has most owners, while a continuous backup runs. */
-  LOST_MAJORITY(RegionScenarios::lostMajority);
+  LOST_MAJORITY(RegionScenarios::lostMajority),
+  /** An owner returns from before two tombstone collections, while two others are damaged. */
+  OUTDATED_SURVIVOR(BasicScenarios::outdatedSurvivor);
 
   /** Builds a plan. Changing the order of its random draws changes what the recorded seeds run. */
   interface Planner {

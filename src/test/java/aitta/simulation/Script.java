@@ -134,6 +134,27 @@ final class Script {
     }
   }
 
+  /** The deleted keys are newer than the backup, so not even an accepted loss may restore them. */
+  void outdatedSurvivor() {
+    int[] owners = someOrder();
+    for (int key = 2; key < keys.size(); key++) {
+      strictWrites(key, 1);
+    }
+    at += 3_000;
+    add(Kind.BACK_UP, 0, owners[0], 0);
+    for (int key = 0; key < 2; key++) {
+      strictWrites(key, 1);
+      at += 1_000;
+      add(Kind.STRICT_DELETE, key, Plan.ANY, 0);
+      at += 40_000; // The tombstone is collected, and its round is dropped.
+    }
+    add(Kind.RESTORE, 0, owners[0], 300);
+    at += random.nextLong(1_000);
+    int damaged = key();
+    add(Kind.DAMAGE_ROWS, damaged, owners[1], 0);
+    add(Kind.DAMAGE_ROWS, damaged, owners[2], 0);
+  }
+
   /**
    * Adds a sequence in which an owner misses writes, returns, and then coordinates a write or
    * serves reads while another owner is unreachable.

@@ -89,11 +89,12 @@ final class TombstoneBugs {
                 LocalReplicas.class,
                 replicas,
                 (method, arguments) -> {
-                  DiscardExpired due = (DiscardExpired) arguments[0];
-                  arguments[0] =
-                      new DiscardExpired(due.range(), due.millis() + 5_000, due.replyTo());
+                  if (arguments[1] instanceof DiscardExpired due) {
+                    arguments[1] =
+                        new DiscardExpired(due.range(), due.millis() + 5_000, due.replyTo());
+                  }
                 },
-                "discardExpired");
+                "send");
       }
     };
   }

@@ -15,13 +15,10 @@ import aitta.server.eventual.replica.MemoryReads;
 import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.RecoveryProtocol;
-import aitta.server.eventual.replica.RecoveryProtocol.Verdict;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
-import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.eventual.replica.table.RecoveryState;
-import aitta.server.persistence.state.table.Holes;
 import aitta.server.support.concurrent.StallDetector;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Routes messages to this node's replica of a key range, or to its hint store. This class is
@@ -167,9 +163,8 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   public void assign(int range, RangeReplica.AssignVersion request) {
     if (storage.isStalled()) {
       request.refuse(PeerMessage.Reason.STALLED, STALLED);
-    } else if (!tell(range, request)) {
-      PeerMessage.Reason reason = PeerMessage.Reason.NOT_OWNER;
-      request.requester().refuse(reason, noReplicaOf(range));
+    } else {
+      send(range, request);
     }
   }
 
@@ -195,50 +190,10 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   @Override
-  public void confirmed(int range, long incarnation) {
-    tell(range, new RecoveryProtocol.ApplyVerdict(Verdict.CONFIRMED, incarnation));
-  }
-
-  @Override
-  public void denied(int range, long incarnation) {
-    tell(range, new RecoveryProtocol.ApplyVerdict(Verdict.DENIED, incarnation));
-  }
-
-  @Override
-  public void caughtUp(int range, long incarnation) {
-    tell(range, new RecoveryProtocol.ApplyVerdict(Verdict.CAUGHT_UP, incarnation));
-  }
-
-  @Override
-  public void acceptLoss(int range, long incarnation) {
-    tell(range, new RecoveryProtocol.ApplyVerdict(Verdict.LOSS_ACCEPTED, incarnation));
-  }
-
-  @Override
-  public void orphan(int range, long incarnation, long collections) {
-    tell(range, new TombstoneProtocol.Rebuild(incarnation, collections));
-  }
-
-  @Override
-  public void deadKeys(
-      int range, byte @Nullable [] from, int max, ActorRef<TombstoneProtocol.DeadKeys> replyTo) {
-    TombstoneProtocol.FindDeadKeys request =
-        new TombstoneProtocol.FindDeadKeys(range, from, max, replyTo);
-    if (!tell(range, request)) {
+  public void send(int range, RangeReplica.Command command) {
+    if (!tell(range, command) && command instanceof RangeReplica.Refusable request) {
       request.refuse(PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
     }
-  }
-
-  @Override
-  public void discardExpired(TombstoneProtocol.DiscardExpired request) {
-    if (!tell(request.range(), request)) {
-      request.refuse(PeerMessage.Reason.NOT_OWNER, noReplicaOf(request.range()));
-    }
-  }
-
-  @Override
-  public void gathered(int range, long incarnation, Holes withoutQuorum) {
-    tell(range, new RecoveryProtocol.Gathered(incarnation, withoutQuorum));
   }
 
   /** Reports that a table of the range has holes. The call is idempotent. */

@@ -7,12 +7,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
  * Tracks the outstanding requests of one anti-entropy exchange, each with the callback for its
- * response.
+ * response, and counts the keys that the exchange has compared and repaired.
  */
 final class ExchangeRequests {
 
@@ -21,6 +22,8 @@ final class ExchangeRequests {
   private List<ExchangeStep> steps = new ArrayList<>();
   private int lastTag;
   private boolean ended;
+  final LongAdder keysCompared = new LongAdder();
+  final LongAdder keysRepaired = new LongAdder();
 
   /**
    * Creates an instance without requests.

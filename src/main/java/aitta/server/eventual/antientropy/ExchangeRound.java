@@ -7,7 +7,6 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
-import aitta.server.eventual.antientropy.LeafSearch.KeyDifference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,11 +25,6 @@ import org.jspecify.annotations.Nullable;
  * to either replica are harmless, because an exchange only ever merges versions.
  */
 public final class ExchangeRound {
-  /**
-   * The number of differing keys that are buffered before they are repaired. This bounds the memory
-   * of an exchange.
-   */
-  private static final int MAX_DIFFERENCES = 4096;
 
   /**
    * The number of Merkle tree leaves whose keys are listed in one request. Leaves hold few keys, so
@@ -61,12 +55,7 @@ public final class ExchangeRound {
   private @Nullable FeedPosition peerAtWalkStart;
   private int comparisons;
   private boolean walked;
-  private @Nullable LeafSearch search;
-  private long comparedBefore;
-  private long repaired;
-  private @Nullable RepairBatch repairs;
   private boolean needsCopy;
-  private @Nullable RangeCopy copy;
 
   /**
    * Creates an exchange, which begins with {@link #start}.
@@ -100,23 +89,16 @@ public final class ExchangeRound {
    * sync.
    */
   public long keysCompared() {
-    return comparedBefore + (search == null ? 0 : search.compared());
+    return requests.keysCompared.sum();
   }
 
   /** Returns the number of keys copied, or repaired on either replica, so far. */
   public long keysRepaired() {
-    return repaired
-        + (repairs == null ? 0 : repairs.repaired())
-        + (copy == null ? 0 : copy.copied());
+    return requests.keysRepaired.sum();
   }
 
   /** Continues as a new exchange, which relies on nothing that this one has found. */
   private void restart() {
-    comparedBefore = keysCompared();
-    repaired = keysRepaired();
-    search = null;
-    repairs = null;
-    copy = null;
     walked = false;
     compare();
   }
@@ -194,8 +176,7 @@ public final class ExchangeRound {
           Objects.requireNonNull(isSame ? ownAtWalkStart : FeedPosition.BEGINNING));
     } else if (needsCopy) {
       needsCopy = false;
-      copy = new RangeCopy(requests, range, own(), this::restart);
-      copy.resume();
+      new RangeCopy(requests, range, own(), this::restart).resume();
     } else {
       walked = true;
       ownAtWalkStart = ownAt;
@@ -235,9 +216,8 @@ public final class ExchangeRound {
   private void catchUp(ExchangeSide behind, long applied, ReplicaStatus ahead) {
     if (!ahead.hasRoundsAfter(applied)) {
       requests.end(
-          ahead.isCatchingUp() && behind == ExchangeSide.OWN
-              ? new ExchangeStep.Failed(
-                  "one replica must first get rounds of tombstone garbage collection from another owner")
+          ahead.isCatchingUp()
+              ? new ExchangeStep.RoundsMissing(behind, peer())
               : oldReplica(behind));
       return;
     }
@@ -320,33 +300,7 @@ public final class ExchangeRound {
       int end = Math.min(differing.size(), i + LEAVES_AT_ONCE);
       walks.add(new LeafWalk(differing.subList(i, end)));
     }
-    search = new LeafSearch(requests, range, walks, MAX_DIFFERENCES, this::found);
-    search.resume();
-  }
-
-  private void found(List<KeyDifference> differences) {
-    if (differences.isEmpty()) {
-      comparedBefore += Objects.requireNonNull(search).compared();
-      search = null;
-      compare();
-    } else {
-      repair(differences);
-    }
-  }
-
-  private void repair(List<KeyDifference> differences) {
-    repairs =
-        new RepairBatch(
-            requests,
-            range,
-            own(),
-            differences,
-            () -> {
-              repaired += Objects.requireNonNull(repairs).repaired();
-              repairs = null;
-              Objects.requireNonNull(search).resume();
-            });
-    repairs.resume();
+    new LeafSearch(requests, range, own(), walks, this::compare).resume();
   }
 
   private ReplicaStatus own() {

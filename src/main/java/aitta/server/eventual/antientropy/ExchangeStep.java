@@ -30,13 +30,19 @@ public sealed interface ExchangeStep {
 
   /**
    * The exchange merged nothing, because one replica has missed rounds of tombstone garbage
-   * collection and could resurrect deleted keys. That replica must be dropped and rebuilt.
+   * collection and could resurrect deleted keys. That replica must be rebuilt.
    *
    * @param side identifies the outdated replica
    * @param incarnation incarnation of the outdated replica
    * @param collections number of the last round that the other replica has applied
    */
   record OldReplica(ExchangeSide side, long incarnation, long collections) implements End {}
+
+  /**
+   * One replica has missed rounds of tombstone garbage collection that the other, which is catching
+   * up, cannot supply. A third owner may still keep them.
+   */
+  record RoundsMissing(ExchangeSide behind, ReplicaStatus peer) implements End {}
 
   /** The peer has no replica of the range. */
   record NoReplica(String reason) implements End {}

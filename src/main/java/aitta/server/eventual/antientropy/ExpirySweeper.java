@@ -105,7 +105,7 @@ public final class ExpirySweeper extends AbstractBehavior<ExpirySweeper.Command>
       int range = next.next();
       next.remove();
       asked.add(range);
-      replicas.discardExpired(new DiscardExpired(range, millis.getAsLong(), replyTo));
+      replicas.send(range, new DiscardExpired(range, millis.getAsLong(), replyTo));
     }
     return this;
   }

@@ -1,14 +1,11 @@
 package aitta.server.eventual.antientropy;
 
 import aitta.core.model.Key;
+import aitta.server.cluster.peer.message.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Finds the differing keys in many Merkle tree leaves, by running a few {@link LeafWalk}s at a
@@ -22,77 +19,61 @@ final class LeafSearch {
    */
   private static final int WINDOW = 2;
 
+  /**
+   * The number of differing keys that are buffered before they are repaired. This bounds the memory
+   * of an exchange.
+   */
+  private static final int MAX_DIFFERENCES = 4096;
+
   private final ExchangeRequests requests;
   private final int range;
-  private final int enough;
-  private final Consumer<List<KeyDifference>> found;
+  private final ReplicaStatus own;
+  private final Runnable done;
   private final Deque<LeafWalk> waiting;
-  private final List<LeafWalk> active = new ArrayList<>();
-  // The walks whose differences have not been reported yet.
-  private final List<LeafWalk> finished = new ArrayList<>();
-  private final Set<LeafWalk> asking = new HashSet<>();
-  private long compared;
+  private final List<KeyDifference> found = new ArrayList<>();
+  private int asking;
 
   /**
    * Creates a search, which starts with {@link #resume}.
    *
-   * @param enough number of differences after which the search pauses
-   * @param found receives the differences at each pause, and an empty list when the search is
-   *     complete
+   * @param own status of this node's replica, which accompanies the repairs
+   * @param done called when all differences have been repaired
    */
   LeafSearch(
       ExchangeRequests requests,
       int range,
+      ReplicaStatus own,
       List<LeafWalk> walks,
-      int enough,
-      Consumer<List<KeyDifference>> found) {
+      Runnable done) {
     this.requests = requests;
     this.range = range;
+    this.own = own;
     this.waiting = new ArrayDeque<>(walks);
-    this.enough = enough;
-    this.found = found;
+    this.done = done;
   }
 
   void resume() {
-    boolean isEnough = unreportedCount() >= enough;
-    while (!isEnough && active.size() < WINDOW && !waiting.isEmpty()) {
-      active.add(waiting.poll());
+    while (found.size() < MAX_DIFFERENCES && asking < WINDOW && !waiting.isEmpty()) {
+      LeafWalk walk = waiting.remove();
+      asking++;
+      walk.ask(requests, range, differences -> advanced(walk, differences));
     }
-    if (!isEnough) {
-      for (LeafWalk walk : List.copyOf(active)) {
-        if (asking.add(walk)) {
-          walk.ask(requests, range, () -> advanced(walk));
-        }
-      }
-    }
-    if (asking.isEmpty()) {
-      found.accept(take());
+    if (asking == 0 && found.isEmpty()) {
+      done.run();
+    } else if (asking == 0) {
+      RepairBatch repairs = new RepairBatch(requests, range, own, found, this::resume);
+      found.clear();
+      repairs.resume();
     }
   }
 
-  private void advanced(LeafWalk walk) {
-    asking.remove(walk);
-    compared += walk.takeCompared();
-    if (walk.isDone()) {
-      active.remove(walk);
-      finished.add(walk);
+  private void advanced(LeafWalk walk, List<KeyDifference> differences) {
+    asking--;
+    found.addAll(differences);
+    if (!walk.isDone()) {
+      waiting.addFirst(walk);
     }
     resume();
-  }
-
-  private int unreportedCount() {
-    return Stream.concat(active.stream(), finished.stream()).mapToInt(LeafWalk::foundCount).sum();
-  }
-
-  private List<KeyDifference> take() {
-    finished.addAll(active);
-    List<KeyDifference> taken = finished.stream().flatMap(walk -> walk.take().stream()).toList();
-    finished.clear();
-    return taken;
-  }
-
-  long compared() {
-    return compared;
   }
 
   /**

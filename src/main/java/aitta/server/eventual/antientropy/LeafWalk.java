@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +62,6 @@ final class LeafWalk {
 
   private final Cursor own;
   private final Cursor peer;
-  private List<KeyDifference> found = new ArrayList<>();
-  private long compared;
-  private boolean done;
 
   /** Creates a walk over the given leaves, which must be in ascending order. */
   LeafWalk(List<Leaf> differing) {
@@ -73,12 +71,12 @@ final class LeafWalk {
 
   /**
    * Requests the next page of keys from each replica whose current page is used up. Calls {@code
-   * advanced} after the pages have arrived and been compared.
+   * advanced} with the differences after the pages have arrived and been compared.
    */
-  void ask(ExchangeRequests requests, int range, Runnable advanced) {
+  void ask(ExchangeRequests requests, int range, Consumer<List<KeyDifference>> advanced) {
     for (ExchangeSide side : ExchangeSide.values()) {
       Cursor cursor = side == ExchangeSide.OWN ? own : peer;
-      if (!done && cursor.needsPage()) {
+      if (cursor.needsPage()) {
         int[] listed = cursor.leaves;
         byte[] after = cursor.after;
         requests.request(
@@ -88,8 +86,7 @@ final class LeafWalk {
             page -> {
               cursor.add(page);
               if (!needsPage()) {
-                advance();
-                advanced.run();
+                advanced.accept(advance(requests));
               }
             });
       }
@@ -100,47 +97,22 @@ final class LeafWalk {
     return own.needsPage() || peer.needsPage();
   }
 
-  private void advance() {
-    while (!done && !needsPage()) {
+  private List<KeyDifference> advance(ExchangeRequests requests) {
+    List<KeyDifference> found = new ArrayList<>();
+    while (!isDone() && !needsPage()) {
       int order = ORDER.compare(own.keys.peek(), peer.keys.peek());
-      KeyHash mine = order <= 0 ? own.keys.poll() : null;
-      KeyHash theirs = order >= 0 ? peer.keys.poll() : null;
-      if (mine != null) {
-        compare(mine.key(), mine.hash(), theirs == null ? 0 : theirs.hash());
-      } else if (theirs != null) {
-        compare(theirs.key(), 0, theirs.hash());
-      } else {
-        done = true;
+      Key key = (order <= 0 ? own : peer).keys.element().key();
+      long ownHash = order <= 0 ? own.keys.remove().hash() : 0;
+      long peerHash = order >= 0 ? peer.keys.remove().hash() : 0;
+      requests.keysCompared.increment();
+      if (ownHash != peerHash) {
+        found.add(new KeyDifference(key, ownHash, peerHash));
       }
     }
-  }
-
-  private void compare(Key key, long ownHash, long peerHash) {
-    compared++;
-    if (ownHash != peerHash) {
-      found.add(new KeyDifference(key, ownHash, peerHash));
-    }
+    return found;
   }
 
   boolean isDone() {
-    return done;
-  }
-
-  int foundCount() {
-    return found.size();
-  }
-
-  /** Returns and clears the differences found since the last call. */
-  List<KeyDifference> take() {
-    List<KeyDifference> taken = found;
-    found = new ArrayList<>();
-    return taken;
-  }
-
-  /** Returns and resets the number of keys compared since the last call. */
-  long takeCompared() {
-    long taken = compared;
-    compared = 0;
-    return taken;
+    return !needsPage() && own.keys.isEmpty() && peer.keys.isEmpty();
   }
 }

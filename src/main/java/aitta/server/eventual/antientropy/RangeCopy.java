@@ -23,7 +23,6 @@ final class RangeCopy {
   private long nextBytes = 1; // The value 0 means that no key is left.
   private boolean isFetching;
   private int storing;
-  private long copied;
 
   /**
    * Creates a copy, which starts with {@link #resume}.
@@ -77,14 +76,9 @@ final class RangeCopy {
           id -> new RangeMessage.StoreSiblings(id, range, own, piece.siblings()),
           () -> {
             storing--;
-            copied += keys;
+            requests.keysRepaired.add(keys);
             resume();
           });
     }
-  }
-
-  /** Returns the number of keys that the local replica has acknowledged. */
-  long copied() {
-    return copied;
   }
 }

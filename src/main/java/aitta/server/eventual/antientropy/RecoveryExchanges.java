@@ -244,10 +244,6 @@ final class RecoveryExchanges {
     replicas.keySet().retainAll(ranges);
   }
 
-  boolean isEmpty() {
-    return replicas.isEmpty();
-  }
-
   /** Returns the exchanges that are due now, and marks them as running. */
   List<Attempt> begin(long nowMillis, Predicate<NodeId> reachable) {
     List<Attempt> attempts = new ArrayList<>();
@@ -315,9 +311,9 @@ final class RecoveryExchanges {
    * Applies the rule for catching up to each row, and returns the rows that fail it. If A, B and C
    * have lost different keys, none of them is caught up, but B and C are a quorum for A's keys.
    */
-  Holes withoutQuorum(int range) {
+  Holes withoutQuorum(int range, int owners) {
     Replica replica = Objects.requireNonNull(replicas.get(range));
-    int quorum = Math.max(1, needed(replica.needs.owners().size() + 1));
+    int quorum = Math.max(1, needed(owners));
     // Element i holds the rows that fewer than i of the owners so far have intact.
     Holes[] below = new Holes[quorum + 1];
     Arrays.setAll(below, i -> i == 0 ? Holes.NONE : Holes.ALL);

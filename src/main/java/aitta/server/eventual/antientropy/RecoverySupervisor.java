@@ -11,8 +11,13 @@ import aitta.server.cluster.peer.message.RangeMessage.RangeIncarnation;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RangeExchanger.Task;
 import aitta.server.eventual.antientropy.RecoveryExchanges.Attempt;
+import aitta.server.eventual.antientropy.RecoveryExchanges.Gain;
 import aitta.server.eventual.antientropy.ReplicaVerification.Verdict;
+import aitta.server.eventual.replica.RecoveryProtocol;
+import aitta.server.eventual.replica.RecoveryProtocol.Gathered;
+import aitta.server.eventual.replica.RecoveryProtocol.MergeOutdated;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
+import aitta.server.eventual.replica.TombstoneProtocol.Rebuild;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.persistence.state.table.Holes;
 import java.time.Duration;
@@ -165,6 +170,12 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
       if (replica == null) {
         continue;
       }
+      // Setting a table aside loses nothing, whereas any further loss needs a new acceptance.
+      if (replica.status().hasOutdatedTable() && replica.status().lost().isEmpty()) {
+        accepted.replace(range, replica.incarnation());
+      } else if (!isAccepted(range, replica.incarnation())) {
+        accepted.remove(range);
+      }
       if (replica.recovery() == RecoveryState.UNVERIFIED) {
         unverified.put(range, replica);
       } else if (replica.recovery() == RecoveryState.CATCHING_UP) {
@@ -266,7 +277,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
           Verdict verdict = verification.verdict(range, owners::isReachable);
           // A replica in a copied data directory must also complete anti-entropy exchanges first.
           if (verdict == Verdict.CONFIRMED && !setup.copied().getAsBoolean()) {
-            replicas.confirmed(range, replica.incarnation());
+            apply(RecoveryProtocol.Verdict.CONFIRMED, range, replica);
           } else if (verdict == Verdict.DENIED) {
             getContext()
                 .getLog()
@@ -275,9 +286,17 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
                         + " replica has lost writes and will catch up from the other owners. Check"
                         + " the disk, unless it was restored from an older copy",
                     range);
-            replicas.denied(range, replica.incarnation());
+            apply(RecoveryProtocol.Verdict.DENIED, range, replica);
           }
         });
+  }
+
+  private void apply(RecoveryProtocol.Verdict verdict, int range, ReplicaSummary replica) {
+    replicas.send(range, new RecoveryProtocol.ApplyVerdict(verdict, replica.incarnation()));
+  }
+
+  private Holes withoutQuorum(int range) {
+    return exchanges.withoutQuorum(range, owners.replicaSet(range).n());
   }
 
   private boolean isAccepted(int range, long incarnation) {
@@ -286,14 +305,19 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
 
   /**
    * Returns whether a sole owner must not count as caught up by itself. Either its other owners
-   * were removed by force, or it has lost data that a future owner may have copied.
+   * were removed by force, or it has lost data that a future owner or an outdated table may hold.
    */
   private boolean awaitsOperator(int range, ReplicaSummary replica) {
     ReplicaSet set = owners.replicaSet(range);
     boolean isMoving = !owners.ring().target().get(range).equals(set.owners());
+    boolean mayHaveCopy = isMoving || replica.status().hasOutdatedTable();
     return set.n() == 1
         && !isAccepted(range, replica.incarnation())
-        && (owners.isForced(set) || isMoving && replica.recovery() == RecoveryState.CATCHING_UP);
+        && (owners.isForced(set) || mayHaveCopy && replica.recovery() == RecoveryState.CATCHING_UP);
+  }
+
+  private boolean mustMergeOutdated(int range, ReplicaSummary replica) {
+    return isAccepted(range, replica.incarnation()) && replica.status().hasOutdatedTable();
   }
 
   private void catchUp(Map<Integer, ReplicaSummary> catchingUp) {
@@ -304,7 +328,10 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
           List<NodeId> others = owners.localFirst(owners.othersOf(range));
           ReplicaSet set = owners.replicaSet(range);
           boolean isNewcomer = replica.canVerifyPeer() || replica.predecessor() != null;
-          if (isAccepted(range, replica.incarnation())) {
+          if (mustMergeOutdated(range, replica)) {
+            List<NodeId> reachable = others.stream().filter(owners::isReachable).toList();
+            exchanges.add(range, replica.incarnation(), reachable, null);
+          } else if (isAccepted(range, replica.incarnation())) {
             List<NodeId> survivors =
                 owners.otherMembers().stream().filter(owners::isReachable).toList();
             exchanges.addAccepted(range, replica.incarnation(), survivors);
@@ -326,13 +353,17 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
           boolean isVerified =
               replica.recovery() == RecoveryState.CATCHING_UP
                   || verification.verdict(range, owners::isReachable) == Verdict.CONFIRMED;
-          if (isAccepted(range, replica.incarnation()) && exchanges.hasCaughtUp(range)) {
-            replicas.acceptLoss(range, replica.incarnation());
+          if (mustMergeOutdated(range, replica)) {
+            if (exchanges.hasGathered(range)) {
+              replicas.send(range, new MergeOutdated(replica.incarnation(), withoutQuorum(range)));
+            }
+          } else if (isAccepted(range, replica.incarnation()) && exchanges.hasCaughtUp(range)) {
+            apply(RecoveryProtocol.Verdict.LOSS_ACCEPTED, range, replica);
           } else if (isVerified && exchanges.hasCaughtUp(range)) {
-            replicas.caughtUp(range, replica.incarnation());
+            apply(RecoveryProtocol.Verdict.CAUGHT_UP, range, replica);
           } else if (replica.recovery() == RecoveryState.CATCHING_UP
               && exchanges.hasGathered(range)) {
-            replicas.gathered(range, replica.incarnation(), exchanges.withoutQuorum(range));
+            replicas.send(range, new Gathered(replica.incarnation(), withoutQuorum(range)));
           }
         });
     for (Attempt attempt : exchanges.begin(millis(), owners::isReachable)) {
@@ -351,29 +382,50 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
               : Holes.ALL;
       exchanges.ended(attempt, gainOf(attempt, ended.end()), unreliable, millis());
       log.exchanged(ended.keysRepaired());
+      if (isAccepted(attempt.range(), attempt.incarnation())) {
+        rebuildIfBehind(attempt, ended.end());
+      }
     }
     return this;
   }
 
-  private RecoveryExchanges.Gain gainOf(Attempt attempt, ExchangeStep.End end) {
-    // The data of an outdated peer can never be merged, so an accepted loss does not wait for it.
-    boolean isOutdated =
-        end instanceof ExchangeStep.OldReplica old && old.side() == ExchangeSide.PEER;
-    if (end instanceof ExchangeStep.NoReplica
-        || isOutdated && isAccepted(attempt.range(), attempt.incarnation())) {
-      return RecoveryExchanges.Gain.ALL;
+  /** After an accepted loss, a replica no longer waits for the rounds that it has missed. */
+  private void rebuildIfBehind(Attempt attempt, ExchangeStep.End end) {
+    long incarnation = attempt.incarnation();
+    if (end instanceof ExchangeStep.RoundsMissing missing && missing.behind() == ExchangeSide.OWN) {
+      replicas.send(attempt.range(), new Rebuild(incarnation, missing.peer().collections()));
+    } else if (end instanceof ExchangeStep.OldReplica old && old.side() == ExchangeSide.OWN) {
+      replicas.send(attempt.range(), new Rebuild(incarnation, old.collections()));
+    }
+  }
+
+  private Gain gainOf(Attempt attempt, ExchangeStep.End end) {
+    boolean isAccepted = isAccepted(attempt.range(), attempt.incarnation());
+    boolean isOwner = owners.of(attempt.range()).contains(attempt.peer());
+    if (isAccepted && end instanceof ExchangeStep.RoundsMissing missing) {
+      // Only a recovering owner takes part in an accepted loss, and makes its data mergeable.
+      boolean waits = missing.behind() == ExchangeSide.OWN || isOwner && !missing.peer().caughtUp();
+      return waits ? Gain.NONE : Gain.ALL;
+    }
+    if (end instanceof ExchangeStep.NoReplica) {
+      return Gain.ALL;
     }
     if (!(end instanceof ExchangeStep.Completed completed)
         || !isOf(attempt, completed.own().incarnation())
         || !isUnderOneEpoch(attempt.range(), completed)) {
-      return RecoveryExchanges.Gain.NONE;
+      return Gain.NONE;
+    }
+    // Each owner first merges its own outdated tables, and then waits for the others to do so.
+    if (isAccepted
+        && isOwner
+        && completed.peer().hasOutdatedTable()
+        && replicas.of(attempt.range()).filter(own -> own.status().hasOutdatedTable()).isEmpty()) {
+      return Gain.NONE;
     }
     if (completed.peer().caughtUp()) {
-      return RecoveryExchanges.Gain.ALL_OF_CAUGHT_UP;
+      return Gain.ALL_OF_CAUGHT_UP;
     }
-    return completed.peer().incarnation() == 0
-        ? RecoveryExchanges.Gain.ALL_OF_UNVERIFIED
-        : RecoveryExchanges.Gain.ALL;
+    return completed.peer().incarnation() == 0 ? Gain.ALL_OF_UNVERIFIED : Gain.ALL;
   }
 
   /**

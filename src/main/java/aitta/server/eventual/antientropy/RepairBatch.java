@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.antientropy.LeafSearch.KeyDifference;
 import java.util.ArrayDeque;
@@ -37,7 +38,6 @@ final class RepairBatch {
   private final Runnable done;
   private final Map<ExchangeSide, Map<Key, Siblings>> fetched = new EnumMap<>(ExchangeSide.class);
   private int storing;
-  private long repaired;
 
   /**
    * Creates a batch, which starts with {@link #resume}.
@@ -82,7 +82,7 @@ final class RepairBatch {
         reply -> arrived(side, reply.siblings()));
   }
 
-  private void arrived(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {
+  private void arrived(ExchangeSide side, List<KeySiblings> siblings) {
     Map<Key, Siblings> byKey = new HashMap<>();
     siblings.forEach(one -> byKey.put(one.key(), one.siblings()));
     fetched.put(side, byKey);
@@ -96,21 +96,18 @@ final class RepairBatch {
    * remaining keys are fetched again.
    */
   private void join() {
-    Map<ExchangeSide, List<RangeMessage.KeySiblings>> lacking = new EnumMap<>(ExchangeSide.class);
-    for (ExchangeSide side : ExchangeSide.values()) {
-      lacking.put(side, new ArrayList<>());
-    }
+    Map<ExchangeSide, List<KeySiblings>> lacking = new EnumMap<>(ExchangeSide.class);
     while (!left.isEmpty() && isFetched(left.peek())) {
       Key key = left.poll().key();
       Siblings joined = of(ExchangeSide.OWN, key).join(of(ExchangeSide.PEER, key));
       boolean changes = false;
       for (ExchangeSide side : ExchangeSide.values()) {
         if (!of(side, key).includes(joined)) {
-          Objects.requireNonNull(lacking.get(side)).add(new RangeMessage.KeySiblings(key, joined));
+          lacking.computeIfAbsent(side, any -> new ArrayList<>()).add(new KeySiblings(key, joined));
           changes = true;
         }
       }
-      repaired += changes ? 1 : 0;
+      requests.keysRepaired.add(changes ? 1 : 0);
     }
     storing = 1; // The extra count keeps the batch from completing before all requests are queued.
     lacking.forEach(this::store);
@@ -130,10 +127,10 @@ final class RepairBatch {
     return Objects.requireNonNull(fetched.get(side)).getOrDefault(key, Siblings.EMPTY);
   }
 
-  private void store(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {
-    List<RangeMessage.KeySiblings> message = new ArrayList<>();
+  private void store(ExchangeSide side, List<KeySiblings> siblings) {
+    List<KeySiblings> message = new ArrayList<>();
     long bytes = 0;
-    for (RangeMessage.KeySiblings one : siblings) {
+    for (KeySiblings one : siblings) {
       message.add(one);
       bytes += SiblingsFormat.sizeBound(one.siblings());
       if (bytes >= MAX_STORE_BYTES) {
@@ -147,7 +144,7 @@ final class RepairBatch {
     }
   }
 
-  private void send(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {
+  private void send(ExchangeSide side, List<KeySiblings> siblings) {
     storing++;
     requests.store(
         side, id -> new RangeMessage.StoreSiblings(id, range, own, siblings), this::stored);
@@ -158,10 +155,5 @@ final class RepairBatch {
     if (storing == 0) {
       resume();
     }
-  }
-
-  /** Returns the number of keys that had to be repaired on at least one replica. */
-  long repaired() {
-    return repaired;
   }
 }

@@ -9,6 +9,7 @@ import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RangeExchanger.Task;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
+import aitta.server.eventual.replica.TombstoneProtocol.Rebuild;
 import aitta.server.support.throttle.RateLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -232,7 +233,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
     getContext().getLog().debug("{}: {}", task, ended.end());
     if (ended.end() instanceof ExchangeStep.OldReplica old && old.side() == ExchangeSide.OWN) {
       // The finding may be stale. The replica checks it, and logs an error if it is rebuilt.
-      setup.replicas().orphan(task.range(), old.incarnation(), old.collections());
+      setup.replicas().send(task.range(), new Rebuild(old.incarnation(), old.collections()));
     }
     if (ended.end() instanceof ExchangeStep.Completed completed
         && completed.own().epoch() == completed.peer().epoch()) {

@@ -77,10 +77,6 @@ final class ReplicaVerification {
     replicas.keySet().retainAll(ranges);
   }
 
-  boolean isEmpty() {
-    return replicas.isEmpty();
-  }
-
   /**
    * Returns, for each reachable owner, the restarted replicas that it has not confirmed yet. The
    * caller sends one request per owner.

@@ -12,6 +12,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
 import aitta.server.eventual.replica.TombstoneProtocol;
+import aitta.server.eventual.replica.TombstoneProtocol.FindDeadKeys;
 import aitta.server.support.config.TombstoneSettings;
 import java.time.Duration;
 import java.util.Collection;
@@ -223,7 +224,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
         && !isMoving(range)
         && !running.containsKey(range)
         && looking.add(range)) {
-      replicas.deadKeys(range, null, MAX_KEYS, deadKeys);
+      replicas.send(range, new FindDeadKeys(range, null, MAX_KEYS, deadKeys));
     }
   }
 
@@ -326,7 +327,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
       paging.add(range);
       Objects.requireNonNull(running.get(range)).isListing = true;
       timers.startSingleTimer(new Late(range), new Late(range), RESPONSE_TIMEOUT);
-      replicas.deadKeys(range, page.from(), MAX_KEYS, deadKeys);
+      replicas.send(range, new FindDeadKeys(range, page.from(), MAX_KEYS, deadKeys));
     } else {
       waiting.put(range, page);
     }

@@ -23,7 +23,7 @@
  *       already has in full.
  *   <li>Comparing replicas that are in sync costs one small message and no disk read.
  *   <li>Before anything is merged, both replicas must have applied the same rounds of garbage
- *       collection. A replica that missed rounds applies them first. It is dropped and rebuilt if
+ *       collection. A replica that missed rounds applies them first. It is set aside and rebuilt if
  *       it lacks one of their tombstones, or if the other replica has not kept them. A replica
  *       refuses siblings that were fetched before its last round, so a slow transfer cannot
  *       resurrect a key.

@@ -28,6 +28,7 @@ import aitta.server.eventual.replica.OwnershipProtocol.Vote;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.RecoveryProtocol.ApplyVerdict;
 import aitta.server.eventual.replica.RecoveryProtocol.Gathered;
+import aitta.server.eventual.replica.RecoveryProtocol.MergeOutdated;
 import aitta.server.eventual.replica.RecoveryProtocol.PeerPositionsRecorded;
 import aitta.server.eventual.replica.RecoveryProtocol.RecoveryStateChanged;
 import aitta.server.eventual.replica.RecoveryProtocol.SaveIncarnations;
@@ -103,7 +104,14 @@ public final class RangeReplica
   // Commands
 
   public sealed interface Command extends ReplicaGuardian.Command
-      permits Refusable, Flush, Learn, Rebuild, ApplyVerdict, Gathered, SaveIncarnations {}
+      permits Refusable,
+          Flush,
+          Learn,
+          Rebuild,
+          ApplyVerdict,
+          Gathered,
+          MergeOutdated,
+          SaveIncarnations {}
 
   /** Merges a key's siblings into the replica. Responds with {@link EventualMessage.Stored}. */
   record Put(
@@ -189,6 +197,7 @@ public final class RangeReplica
         .onCommand(Rebuild.class, this::onRebuild)
         .onCommand(SaveIncarnations.class, (state, save) -> onSaveIncarnations(state))
         .onCommand(Gathered.class, this::onGathered)
+        .onCommand(MergeOutdated.class, this::onMergeOutdated)
         .build();
   }
 
@@ -256,6 +265,7 @@ public final class RangeReplica
         // The table may be new. Flush it to disk, or the next startup would use an older table.
         setup.store().flush();
       }
+      tracker.persisted();
     } catch (DiskFullException e) {
       // The disk is full, so retry the commit later. The events are safe in the journal, and the
       // parent actor keeps serving reads.
@@ -263,11 +273,10 @@ public final class RangeReplica
       return;
     }
     isStarting = false;
-    tracker.persisted();
     setup.published().statistics().setRepairing(range, table.lost() != null);
     // Notify the parent actor before publishing the state. A thread that sees the published state
     // can then be sure that the parent accepts its requests.
-    parent.tell(new Ready(tracker.isCaughtUp()));
+    parent.tell(new Ready(tracker.outdated().areNeeded()));
     publish(state);
     pending.complete(tracker.incarnationForPeers(), rows.seqNr());
   }
@@ -410,7 +419,7 @@ public final class RangeReplica
   // Admitting commands
 
   /** A command whose sender waits for a response. */
-  sealed interface Refusable extends Command
+  public sealed interface Refusable extends Command
       permits PeerCommand, AssignVersion, FindDeadKeys, DiscardExpired {
     void refuse(Reason reason, String detail);
 
@@ -628,6 +637,17 @@ public final class RangeReplica
     return Effect().none();
   }
 
+  private Effect<Event, State> onMergeOutdated(MergeOutdated command) {
+    if (command.incarnation() == tracker.incarnation() && setup.disk().refusal(false) == null) {
+      try {
+        tracker.outdated().mergeBatch(command.withoutQuorum(), rangeRequests::repair);
+      } catch (StorageException | MalformedException e) {
+        reportReadFailure(e);
+      }
+    }
+    return Effect().none();
+  }
+
   private EventHandler<State, Event> otherEvents() {
     return EventHandlerBuilder.<State, Event>builder()
         .forAnyState()
@@ -794,7 +814,7 @@ public final class RangeReplica
    * Reports that the replica has replayed its journal or completed a flush, and is ready for more
    * commands.
    */
-  record Ready(boolean isCaughtUp) implements Report {}
+  record Ready(boolean needsOutdatedTables) implements Report {}
 
   /** The journal or the table has failed, and Pekko will restart the replica. */
   record Restarting(boolean hasReplayTimedOut) implements Report {}
@@ -820,7 +840,7 @@ public final class RangeReplica
   /**
    * Creates the supervised behavior of a replica.
    *
-   * @param origin how the table was created; used only if the table has no events yet
+   * @param origin how the table was created
    */
   static Behavior<Command> create(
       TableId table,

@@ -98,7 +98,8 @@ final class RangeRequests {
         epoch.replicaSet().epoch(),
         epoch.acceptor().state(),
         kept.oldest(),
-        tracker.lostRows().spans());
+        tracker.lostRows().spans(),
+        tracker.outdated().areNeeded());
   }
 
   void handle(RangeRequest command, RangeStatistics statistics) {
@@ -166,15 +167,10 @@ final class RangeRequests {
       replyTo.tell(otherCollections(store.id()));
       return;
     }
-    if (!store.siblings().isEmpty()) {
-      tracker.beforeRepair();
-    }
     Key tooLarge = null;
     for (KeySiblings key : store.siblings()) {
-      if (pending.merge(key.key(), key.siblings(), setup.limits()) == null) {
+      if (!repair(key.key(), key.siblings())) {
         tooLarge = key.key();
-      } else {
-        setup.clock().observe(key.siblings().highestTimestamp());
       }
     }
     if (tooLarge == null) {
@@ -185,6 +181,13 @@ final class RangeRequests {
               Reason.TOO_LARGE,
               "the merged siblings of " + tooLarge + " would exceed the size limit"));
     }
+  }
+
+  /** Merges siblings that may be old. Returns false if the result would exceed the size limit. */
+  boolean repair(Key key, Siblings siblings) {
+    tracker.beforeRepair();
+    setup.clock().observe(siblings.highestTimestamp());
+    return pending.merge(key, siblings, setup.limits()) != null;
   }
 
   private void acknowledgeWhenDurable(long id, ActorRef<PeerResponse> replyTo) {

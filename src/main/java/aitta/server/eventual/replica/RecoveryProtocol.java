@@ -36,8 +36,16 @@ public interface RecoveryProtocol {
     LOSS_ACCEPTED
   }
 
-  /** See {@link aitta.server.eventual.antientropy.LocalReplicas#gathered}. */
+  /**
+   * Reports that the replica has the data of all other owners, although too few of them are caught
+   * up. That can be enough for a replica that has lost only some keys to disk corruption.
+   *
+   * @param withoutQuorum the rows that too few of the other owners have intact
+   */
   record Gathered(long incarnation, Holes withoutQuorum) implements Command {}
+
+  /** Merges the next batch of these rows from the {@link OutdatedTables}. The sender repeats it. */
+  record MergeOutdated(long incarnation, Holes withoutQuorum) implements Command {}
 
   /**
    * Persists the incarnations (random ids) of the other owners' replicas immediately if any of them

@@ -31,6 +31,7 @@ final class RecoveryTracker {
   private final ReplicaSetup setup;
   private final ReplicaTable table;
   private final PendingBatch pending;
+  private final OutdatedTables outdated;
   private final long seqNrToVerify;
   private ReplicaSet replicaSet;
   private RecoveryState recovery;
@@ -44,7 +45,7 @@ final class RecoveryTracker {
   /**
    * Determines the recovery state of a replica that has just replayed its journal.
    *
-   * @param origin how the table was created; used only if {@code state} is empty
+   * @param origin how the table was created
    * @param replicaSet the newest known replica set of the range
    */
   RecoveryTracker(
@@ -58,6 +59,7 @@ final class RecoveryTracker {
     this.table = table;
     this.pending = pending;
     this.replicaSet = replicaSet;
+    outdated = new OutdatedTables(origin.outdated(), setup.store());
     seqNrToVerify = state.unverifiedSeqNr() == VERIFIED ? table.seqNr() : state.unverifiedSeqNr();
     incarnation = state.incarnation();
     completeness = table.completeness();
@@ -114,6 +116,10 @@ final class RecoveryTracker {
     incarnation = Dot.drawWriter(setup.random());
     completeness = hasOnlyNewWrites() ? Partial.ONLY_NEW_WRITES : Partial.MAY_HAVE_OLD_DATA;
     pending.markChanged();
+  }
+
+  OutdatedTables outdated() {
+    return outdated;
   }
 
   long incarnation() {
@@ -218,6 +224,7 @@ final class RecoveryTracker {
   /** Completes the transitions that were waiting for the pending batch to become durable. */
   void persisted() {
     finishVerification();
+    outdated.release(isCaughtUp() || isCaughtUpOnceDurable);
     if (isCaughtUpOnceDurable) {
       isCaughtUpOnceDurable = false;
       recovery = RecoveryState.CAUGHT_UP;

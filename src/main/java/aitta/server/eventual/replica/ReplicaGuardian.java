@@ -94,8 +94,9 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
    *
    * @param fresh whether the table was created at ring bootstrap, when the range had no data
    * @param collections the last round of tombstone garbage collection to treat as applied
+   * @param outdated the earlier tables of the range; see {@link OutdatedTables}
    */
-  record Origin(boolean fresh, long collections) {}
+  record Origin(boolean fresh, long collections, List<TableId> outdated) {}
 
   private enum Timer implements Command {
     CHECK_QUEUE,
@@ -103,16 +104,27 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   /** The lifecycle phase of the child {@link RangeReplica}. */
-  private enum Phase {
-    /** There is no child actor, because the table is being checked or repaired. */
-    REPAIRING,
+  private sealed interface Phase {}
+
+  /** There is no child actor, because the table is being checked or repaired. */
+  private record Repairing(@Nullable TableRepair repair) implements Phase {}
+
+  private record Running(
+      ActorRef<RangeReplica.Command> replica,
+      RowCache.OfReplica cache,
+      Activity activity,
+      long sinceNanos)
+      implements Phase {}
+
+  private enum Activity {
     STARTING,
     IDLE,
-    FLUSHING,
-    /** The child actor is stopping and will be replaced by a new one. */
-    REPLACING,
-    /** The child actor is stopping permanently, and its tables will be deleted. */
-    ENDING
+    FLUSHING
+  }
+
+  private enum Stopping implements Phase {
+    TO_REPLACE,
+    TO_DELETE
   }
 
   /**
@@ -123,16 +135,13 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   private final TimerScheduler<Command> timers;
   private final ReplicaSetup setup;
-  // Oldest first. The outdated tables before the last one are kept until the replica has caught up.
+  // Oldest first. All but the last one are outdated.
   private final List<TableId> tables;
   private final int range;
   private final CommandQueue<RangeReplica.Command> queue;
-  private ActorRef<RangeReplica.Command> replica;
-  private RowCache.OfReplica cache;
-  private Phase phase;
-  private long flushStartNanos;
-  private Origin origin;
-  private @Nullable TableRepair repair;
+  private Phase phase = new Repairing(null);
+  private boolean isFresh;
+  private long skippedCollections;
   // The replica set from all of whose owners the repair of a damaged table has the data, if any.
   private @Nullable ReplicaSet gatheredFrom;
   private RangeReplica.@Nullable Unusable unusable;
@@ -154,7 +163,6 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
                 timers -> new ReplicaGuardian(context, timers, kept, fresh, setup)));
   }
 
-  @SuppressWarnings("NullAway.Init") // The child and its cache are unused while REPAIRING.
   private ReplicaGuardian(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
@@ -168,7 +176,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     this.tables = tables;
     this.range = inUse().range();
     this.queue = new CommandQueue<>(setup.disk().budget());
-    this.origin = new Origin(fresh && tables.size() == 1, 0);
+    this.isFresh = fresh && tables.size() == 1;
     repairAndStart();
   }
 
@@ -180,16 +188,12 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
         .onMessage(RecoveryProtocol.Gathered.class, this::onGathered)
         .onMessageEquals(CheckHoles.INSTANCE, this::onCheckHoles)
         .onMessage(RangeReplica.Command.class, this::submit)
-        .onMessage(RangeReplica.Report.class, report -> isStopping(), stale -> Behaviors.same())
-        .onMessage(RangeReplica.Ready.class, this::onReady)
-        .onMessage(RangeReplica.Restarting.class, this::onRestarting)
-        .onMessage(RangeReplica.Damaged.class, this::onDamaged)
-        .onMessage(RangeReplica.Unusable.class, this::onUnusable)
+        .onMessage(RangeReplica.Report.class, this::onReport)
         .onMessageEquals(Timer.CHECK_QUEUE, this::onCheckQueue)
-        .onMessageEquals(Timer.REPAIR, () -> phase == Phase.REPAIRING ? repairAndStart() : this)
+        .onMessageEquals(Timer.REPAIR, () -> phase instanceof Repairing ? repairAndStart() : this)
         .onMessageEquals(
             StopAndDelete.INSTANCE,
-            () -> phase == Phase.REPAIRING ? deleteTables() : stopReplica(Phase.ENDING))
+            () -> phase instanceof Repairing ? deleteTables() : stopReplica(Stopping.TO_DELETE))
         .onSignal(Terminated.class, this::onTerminated)
         .onSignal(PreRestart.class, signal -> onStop())
         .onSignal(PostStop.class, signal -> onStop())
@@ -218,7 +222,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   private PeerResponse read(EventualMessage.ReplicaRequest request, long deadlineNanos) {
     ReplicaStatistics.ReplicaSummary summary = published();
-    if (summary == null || !isServing()) {
+    if (summary == null || !(phase instanceof Running running) || !isServing()) {
       return request.refusal(Reason.STARTING, "range " + range);
     }
     if (deadlineNanos - setup.clock().nanos() < 0) {
@@ -235,7 +239,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       boolean mayLack = !lost.isEmpty() && new Holes(lost).contains(RowNames.of(request.key()));
       if (mayLack
           && request instanceof EventualMessage.Fetch
-          && committed(request.key()).isEmpty()) {
+          && committed(request.key(), running).isEmpty()) {
         return request.refusal(
             Reason.DAMAGED, "disk corruption may have destroyed this copy of " + request.key());
       }
@@ -243,9 +247,9 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
           summary.isCaughtUp()
               || !lost.isEmpty() && !mayLack && summary.replicaSet().equals(gatheredFrom);
       return request instanceof EventualMessage.Fetch fetch
-          ? fetch(fetch, isCaughtUp)
+          ? fetch(fetch, isCaughtUp, running)
           : ((EventualMessage.FetchContext) request)
-              .toResponse(committed(request.key()), isCaughtUp);
+              .toResponse(committed(request.key(), running), isCaughtUp);
     } catch (StorageException | MalformedException e) {
       onReadFailure(e);
       return request.refusal(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
@@ -267,21 +271,21 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
   }
 
-  private PeerResponse fetch(EventualMessage.Fetch fetch, boolean isCaughtUp) {
-    Digest digest = cache.digestIfLargerThan(fetch.key(), fetch.maxBytes());
+  private PeerResponse fetch(EventualMessage.Fetch fetch, boolean isCaughtUp, Running running) {
+    Digest digest = running.cache().digestIfLargerThan(fetch.key(), fetch.maxBytes());
     return digest == null
-        ? fetch.toResponse(committed(fetch.key()), isCaughtUp)
+        ? fetch.toResponse(committed(fetch.key(), running), isCaughtUp)
         : new EventualMessage.DigestReply(fetch.id(), digest, isCaughtUp);
   }
 
-  private Siblings committed(Key key) {
-    StoredSiblings stored = cache.get(key);
+  private Siblings committed(Key key, Running running) {
+    StoredSiblings stored = running.cache().get(key);
     if (stored == null) {
       stored = StoredSiblings.decode(setup.store().get(inUse(), RowNames.of(key)));
       // During a flush, the child actor may cache a newer row. The row that was read here must not
       // overwrite it.
-      if (phase == Phase.IDLE) {
-        cache.put(key, stored);
+      if (is(Activity.IDLE)) {
+        running.cache().put(key, stored);
       }
     }
     return stored.siblings();
@@ -311,9 +315,9 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       // Notifications are idempotent, so dropping duplicates is safe and keeps their number small.
       return Behaviors.same();
     }
-    if (phase == Phase.IDLE) {
-      replica.tell(command);
-      flush();
+    if (phase instanceof Running running && is(Activity.IDLE)) {
+      running.replica().tell(command);
+      flush(running);
     } else {
       queue.add(command, bytes);
       scheduleQueueCheck();
@@ -347,12 +351,15 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   private long nanosUntilStall() {
-    long elapsed = phase == Phase.FLUSHING ? setup.clock().nanos() - flushStartNanos : 0;
+    long elapsed =
+        phase instanceof Running running && is(Activity.FLUSHING)
+            ? setup.clock().nanos() - running.sinceNanos()
+            : 0;
     return STALL_TIMEOUT.toNanos() - elapsed;
   }
 
   private void scheduleQueueCheck() {
-    if (phase == Phase.FLUSHING && !queue.isEmpty() && !timers.isTimerActive(Timer.CHECK_QUEUE)) {
+    if (is(Activity.FLUSHING) && !queue.isEmpty() && !timers.isTimerActive(Timer.CHECK_QUEUE)) {
       long nanos = nanosUntilStall();
       timers.startSingleTimer(
           Timer.CHECK_QUEUE, nanos > 0 ? Duration.ofNanos(nanos) : STALL_TIMEOUT);
@@ -373,26 +380,38 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
         .forEach(command -> ((RangeReplica.Refusable) command).refuse(reason, "range " + range));
   }
 
-  private void flush() {
-    replica.tell(RangeReplica.Flush.INSTANCE);
-    phase = Phase.FLUSHING;
-    flushStartNanos = setup.clock().nanos();
+  private void flush(Running running) {
+    running.replica().tell(RangeReplica.Flush.INSTANCE);
+    begin(Activity.FLUSHING, running);
   }
 
-  private Behavior<Command> onReady(RangeReplica.Ready ready) {
-    if (unusable != null) {
-      return stopReplica(Phase.REPLACING);
+  private Behavior<Command> onReport(RangeReplica.Report report) {
+    if (!(phase instanceof Running running)) {
+      return Behaviors.same();
+    } else if (report instanceof RangeReplica.Ready ready) {
+      return onReady(ready, running);
+    } else if (report instanceof RangeReplica.Restarting restarting) {
+      return onRestarting(restarting, running);
     }
-    if (phase == Phase.STARTING) {
+    return report instanceof RangeReplica.Damaged damaged
+        ? onDamaged(damaged)
+        : onUnusable((RangeReplica.Outdated) report);
+  }
+
+  private Behavior<Command> onReady(RangeReplica.Ready ready, Running running) {
+    if (unusable != null) {
+      return stopReplica(Stopping.TO_REPLACE);
+    }
+    if (is(Activity.STARTING)) {
       gatheredFrom = null;
     }
-    while (ready.isCaughtUp() && tables.size() > 1) {
+    while (!ready.needsOutdatedTables() && tables.size() > 1) {
       setup.disk().discard().accept(tables.remove(0));
     }
-    phase = Phase.IDLE;
+    begin(Activity.IDLE, running);
     if (!queue.isEmpty()) {
-      queue.removeAll().forEach(replica::tell);
-      flush();
+      queue.removeAll().forEach(running.replica()::tell);
+      flush(running);
     }
     return Behaviors.same();
   }
@@ -400,11 +419,15 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   // Replica lifecycle
 
   private boolean isServing() {
-    return (phase == Phase.IDLE || phase == Phase.FLUSHING) && unusable == null;
+    return (is(Activity.IDLE) || is(Activity.FLUSHING)) && unusable == null;
   }
 
-  private boolean isStopping() {
-    return phase == Phase.REPLACING || phase == Phase.ENDING;
+  private boolean is(Activity activity) {
+    return phase instanceof Running running && running.activity() == activity;
+  }
+
+  private void begin(Activity activity, Running running) {
+    phase = new Running(running.replica(), running.cache(), activity, setup.clock().nanos());
   }
 
   private TableId inUse() {
@@ -413,22 +436,24 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   private void startReplica() {
     TableId table = inUse();
-    cache = setup.published().cache().ofReplica(range);
+    Origin origin =
+        new Origin(isFresh, skippedCollections, List.copyOf(tables.subList(0, tables.size() - 1)));
+    RowCache.OfReplica cache = setup.published().cache().ofReplica(range);
     Behavior<RangeReplica.Command> behavior =
         RangeReplica.create(table, origin, cache, setup, getContext().getSelf().narrow());
-    replica =
+    ActorRef<RangeReplica.Command> replica =
         getContext().spawn(behavior, table.persistenceId(), DispatcherSelector.sameAsParent());
     getContext().watch(replica);
-    phase = Phase.STARTING;
+    phase = new Running(replica, cache, Activity.STARTING, setup.clock().nanos());
   }
 
-  private Behavior<Command> onRestarting(RangeReplica.Restarting report) {
+  private Behavior<Command> onRestarting(RangeReplica.Restarting report, Running running) {
     refuseQueued(request -> true, Reason.DISK);
-    phase = Phase.STARTING;
+    begin(Activity.STARTING, running);
     // After a replay timeout, the journal may still deliver events from that replay. Start a new
     // actor, so that those events cannot mix with the next replay.
     return unusable != null || report.hasReplayTimedOut()
-        ? stopReplica(Phase.REPLACING)
+        ? stopReplica(Stopping.TO_REPLACE)
         : Behaviors.same();
   }
 
@@ -440,21 +465,23 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (unusable == null || report instanceof RangeReplica.Outdated) {
       unusable = report; // An outdated table is replaced even if it is also damaged.
     }
-    return phase == Phase.FLUSHING ? Behaviors.same() : stopReplica(Phase.REPLACING);
+    return is(Activity.FLUSHING) ? Behaviors.same() : stopReplica(Stopping.TO_REPLACE);
   }
 
-  private Behavior<Command> stopReplica(Phase next) {
-    refuseQueued(request -> true, next == Phase.ENDING ? Reason.NOT_OWNER : Reason.STARTING);
-    getContext().stop(replica);
+  private Behavior<Command> stopReplica(Stopping next) {
+    refuseQueued(request -> true, next == Stopping.TO_DELETE ? Reason.NOT_OWNER : Reason.STARTING);
+    if (phase instanceof Running running) {
+      getContext().stop(running.replica());
+    }
     phase = next;
     return Behaviors.same();
   }
 
   private Behavior<Command> onTerminated(Terminated signal) {
-    if (phase == Phase.ENDING) {
+    if (phase == Stopping.TO_DELETE) {
       return deleteTables();
     }
-    if (phase != Phase.REPLACING) {
+    if (phase != Stopping.TO_REPLACE) {
       Throwable bug = signal instanceof ChildFailed failed ? failed.getCause() : null;
       throw new IllegalStateException(
           "the replica of range " + range + " stopped unexpectedly", bug);
@@ -463,12 +490,13 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       getContext()
           .getLog()
           .error(
-              "Range {}: the local replica (table {}) is dropped and rebuilt from the other owners."
+              "Range {}: the local replica (table {}) is set aside and rebuilt from the other owners."
                   + " Cause: the replica could resurrect deleted keys, because it missed a tombstone collection",
               range,
               inUse());
       tables.add(inUse().next());
-      origin = new Origin(false, outdated.collections());
+      isFresh = false;
+      skippedCollections = outdated.collections();
       unusable = null;
     }
     return repairAndStart();
@@ -489,7 +517,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   /** The repair of a corrupt file must wait until the store has turned it into holes. */
   private Behavior<Command> onDamaged(RangeReplica.Damaged report) {
-    if (phase == Phase.STARTING) {
+    if (is(Activity.STARTING)) {
       setup.published().statistics().setRepairing(range, true);
     }
     return report.lastMissingEvent() == 0 && Damage.isDamageOfDisk(report.cause())
@@ -498,14 +526,15 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   private Behavior<Command> onCheckHoles() {
-    return phase == Phase.REPAIRING || isStopping() || setup.store().holes(inUse()).isEmpty()
+    return !(phase instanceof Running) || setup.store().holes(inUse()).isEmpty()
         ? Behaviors.same()
         : onUnusable(new RangeReplica.Damaged(Holes.failure(inUse()), 0));
   }
 
   /** Runs the next step of a repair, or starts the replica if its table needs none. */
   private Behavior<Command> repairAndStart() {
-    phase = Phase.REPAIRING;
+    TableRepair repair = phase instanceof Repairing repairing ? repairing.repair() : null;
+    phase = new Repairing(null);
     try {
       if (repair == null && unusable == null && !TableRepair.isNeeded(tables, setup)) {
         startReplica();
@@ -528,14 +557,14 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
         setup.published().statistics().setRepairing(range, true);
       }
       if (repair.step()) {
-        repair = null;
         unusable = null;
+      } else {
+        phase = new Repairing(repair);
       }
       getContext().getSelf().tell(Timer.REPAIR);
     } catch (StorageException e) {
       getContext().getLog().warn("Range {}: cannot use its table yet: {}", range, e.getMessage());
       setup.published().statistics().setRepairing(range, true);
-      repair = null;
       timers.startSingleTimer(Timer.REPAIR, EventSourcedTable.RETRY_DELAY);
     }
     return Behaviors.same();

@@ -3,7 +3,6 @@ package aitta.server.eventual.replica;
 import aitta.core.codec.MalformedException;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
-import aitta.core.version.Siblings;
 import aitta.server.eventual.replica.RangeReplica.State;
 import aitta.server.eventual.replica.table.KeyChecksum;
 import aitta.server.eventual.replica.table.KeyIndex;
@@ -37,12 +36,11 @@ import org.jspecify.annotations.Nullable;
  * methods block on disk I/O. Not thread-safe.
  */
 final class TableRepair {
-  private static final int BATCH_ROWS = 1024;
-  private static final int BATCH_BYTES = 4 << 20;
+  static final int BATCH_ROWS = 1024;
+  static final int BATCH_BYTES = 4 << 20;
 
   private enum Pass {
     NAME_LOST_KEYS,
-    COPY_KEYS,
     DELETE_INDEXES,
     INDEX_KEYS,
     DONE
@@ -55,7 +53,6 @@ final class TableRepair {
   private final Holes holes;
   private final long seqNr;
   private final List<LostKeys.Named> named = new ArrayList<>();
-  private final List<TableId> uncopied;
   private final boolean isIndexIntact;
 
   private State state = State.EMPTY;
@@ -72,23 +69,22 @@ final class TableRepair {
     try {
       LostKeys lost = LostKeys.ofRow(store.get(id, RowNames.LOST_KEYS));
       return !store.holes(id).isEmpty()
-          || (lost == null ? !uncopied(tables, setup).isEmpty() : !lost.isIndexed());
+          || (lost == null ? isPartialCopy(tables, setup) : !lost.isIndexed());
     } catch (MalformedException e) {
       return true;
     }
   }
 
   /**
-   * Returns the damaged tables that release 1.1.0 was still copying into the last table of a sole
-   * owner. A table that has missed a tombstone collection could resurrect keys, and is left out.
+   * Returns whether release 1.1.0 was still copying a damaged table into the last table of a sole
+   * owner, which counted as caught up meanwhile. The rest is merged like any outdated table.
    */
-  private static List<TableId> uncopied(List<TableId> tables, ReplicaSetup setup) {
+  private static boolean isPartialCopy(List<TableId> tables, ReplicaSetup setup) {
     TableId id = tables.get(tables.size() - 1);
-    return tables.subList(0, tables.size() - 1).stream()
-        .filter(old -> setup.ownership().replicaSets().apply(id.range()).n() == 1)
-        .filter(old -> !stateOf(id, setup).isEmpty())
-        .filter(old -> stateOf(old, setup).collections() >= stateOf(id, setup).collections())
-        .toList();
+    return setup.ownership().replicaSets().apply(id.range()).n() == 1
+        && !stateOf(id, setup).isEmpty()
+        && tables.subList(0, tables.size() - 1).stream()
+            .anyMatch(old -> stateOf(old, setup).collections() >= stateOf(id, setup).collections());
   }
 
   private static State stateOf(TableId id, ReplicaSetup setup) {
@@ -107,7 +103,6 @@ final class TableRepair {
    */
   TableRepair(List<TableId> tables, long lastMissingEvent, ReplicaSetup setup) {
     id = tables.get(tables.size() - 1);
-    uncopied = new ArrayList<>(uncopied(tables, setup));
     store = setup.store();
     rows = new EventSourcedTable<>(id, store, RangeReplicaSerializer::encodeState);
     table = new ReplicaTable(rows, setup.ranges(), new RowCache(0).ofReplica(id.range()));
@@ -123,7 +118,7 @@ final class TableRepair {
       isHeadIntact = false;
     }
     isHeadIntact &= table.deleteMalformedHeadRows();
-    if (!isHeadIntact || lastMissingEvent > 0 || !uncopied.isEmpty()) {
+    if (!isHeadIntact || lastMissingEvent > 0 || isPartialCopy(tables, setup)) {
       rows.stage(LostKeys.ANY.toRow());
       rows.repair(seqNr, state);
     }
@@ -143,7 +138,6 @@ final class TableRepair {
   boolean step() {
     switch (pass) {
       case NAME_LOST_KEYS -> nameLostKeys();
-      case COPY_KEYS -> copyKeys();
       case DELETE_INDEXES -> deleteIndexes();
       default -> indexKeys();
     }
@@ -161,7 +155,7 @@ final class TableRepair {
               named.add(new LostKeys.Named(Holes.Span.of(row), KeyIndex.listedHash(hash)));
             }
           };
-      if (canName && visitBatch(id, index, RowNames.endOf(index), nameIfLost)) {
+      if (canName && visitBatch(index, RowNames.endOf(index), nameIfLost)) {
         return;
       }
     }
@@ -173,24 +167,7 @@ final class TableRepair {
     rows.repair(seqNr, state);
     holes.spans().forEach(span -> store.fill(id, span, List.of()));
     resumeAt = null;
-    pass = uncopied.isEmpty() ? Pass.DELETE_INDEXES : Pass.COPY_KEYS;
-  }
-
-  private void copyKeys() {
-    if (!visitBatch(uncopied.get(0), RowNames.FIRST_KEY, null, this::copyKey)) {
-      uncopied.remove(0);
-      pass = uncopied.isEmpty() ? Pass.DELETE_INDEXES : pass;
-    }
-    rows.repair(seqNr, state);
-  }
-
-  private void copyKey(byte[] row, byte[] value) {
-    try {
-      Siblings both = StoredSiblings.decode(value).siblings().join(table.read(RowNames.keyOf(row)));
-      rows.stage(RowChange.put(row, new StoredSiblings(both, 0).encode()));
-    } catch (MalformedException e) {
-      // Every key of the table already counts as lost.
-    }
+    pass = Pass.DELETE_INDEXES;
   }
 
   private void deleteIndexes() {
@@ -200,7 +177,7 @@ final class TableRepair {
             rows.stage(RowChange.delete(row));
           }
         };
-    if (!visitBatch(id, new byte[0], RowNames.FIRST_KEY, delete)) {
+    if (!visitBatch(new byte[0], RowNames.FIRST_KEY, delete)) {
       pass = Pass.INDEX_KEYS;
     }
     rows.repair(seqNr, state);
@@ -208,7 +185,7 @@ final class TableRepair {
 
   private void indexKeys() {
     Map<Key, StoredSiblings> batch = new LinkedHashMap<>();
-    if (visitBatch(id, RowNames.FIRST_KEY, null, (row, value) -> readKey(row, value, batch))) {
+    if (visitBatch(RowNames.FIRST_KEY, null, (row, value) -> readKey(row, value, batch))) {
       statistics = statistics.plus(table.index(batch));
     } else {
       KeyChecksum remaining = table.checksum(state.checksum(), List.of());
@@ -239,11 +216,9 @@ final class TableRepair {
   }
 
   /** Visits the next rows of the current pass. Returns false if none was left. */
-  private boolean visitBatch(
-      TableId source, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> visit) {
+  private boolean visitBatch(byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> visit) {
     byte[] start = resumeAt == null ? from : resumeAt;
-    try (RowScan scan =
-        source.equals(id) ? store.scan(id, start, to) : store.scanReadable(source, start, to)) {
+    try (RowScan scan = store.scan(id, start, to)) {
       resumeAt = null;
       long bytes = 0;
       for (int count = 0; count < BATCH_ROWS && bytes < BATCH_BYTES && scan.next(); count++) {

@@ -52,7 +52,7 @@ public interface TombstoneProtocol {
   record ExpiredDiscarded(int range, boolean hasMore) {}
 
   /**
-   * Discards the data of a replica that has missed a round of tombstone garbage collection.
+   * Sets aside the table of a replica that has missed a round of tombstone garbage collection.
    *
    * @param collections the number of the last round, which the rebuilt replica treats as applied
    */

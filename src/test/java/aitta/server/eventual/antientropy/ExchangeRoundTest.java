@@ -256,7 +256,7 @@ class ExchangeRoundTest {
   void replicaIsNotOutdatedBecauseAPeerThatLostItsDiskLacksTheRounds() {
     peer.collections = 5;
     peer.caughtUp = false;
-    assertThat(driver().run()).isInstanceOf(ExchangeStep.Failed.class);
+    assertThat(driver().run()).isInstanceOf(ExchangeStep.RoundsMissing.class);
   }
 
   @Test

@@ -15,10 +15,11 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.KnownReplicas;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.RecoveryProtocol;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.eventual.replica.table.RecoveryState;
-import aitta.server.persistence.state.table.Holes;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.nio.ByteBuffer;
@@ -64,39 +65,32 @@ final class ExchangingNode implements LocalHandlers {
         }
 
         @Override
-        public void confirmed(int range, long incarnation) {
-          events.add("confirmed " + range);
-          be(range, RecoveryState.CAUGHT_UP);
+        public void send(int range, RangeReplica.Command command) {
+          if (command instanceof RecoveryProtocol.ApplyVerdict apply) {
+            String verdict =
+                switch (apply.verdict()) {
+                  case CONFIRMED -> "confirmed ";
+                  case DENIED -> "denied ";
+                  case CAUGHT_UP -> "caught up ";
+                  case LOSS_ACCEPTED -> "accepted ";
+                };
+            events.add(verdict + range);
+            boolean isDenied = apply.verdict() == RecoveryProtocol.Verdict.DENIED;
+            be(range, isDenied ? RecoveryState.CATCHING_UP : RecoveryState.CAUGHT_UP);
+          } else if (command instanceof RecoveryProtocol.MergeOutdated merge) {
+            events.add(merge.withoutQuorum().isEmpty() ? "merged nothing" : "merged");
+            replica.hasOutdatedTable = false;
+            be(range, RecoveryState.CATCHING_UP);
+          } else if (command instanceof TombstoneProtocol.Rebuild rebuild) {
+            events.add("orphaned " + range + " at " + rebuild.collections());
+          } else if (command instanceof TombstoneProtocol.FindDeadKeys find) {
+            deadKeys(range, find.from(), find.max(), find.replyTo());
+          } else if (command instanceof TombstoneProtocol.DiscardExpired discard) {
+            discardExpired(discard);
+          }
         }
 
-        @Override
-        public void denied(int range, long incarnation) {
-          events.add("denied " + range);
-          be(range, RecoveryState.CATCHING_UP);
-        }
-
-        @Override
-        public void caughtUp(int range, long incarnation) {
-          events.add("caught up " + range);
-          be(range, RecoveryState.CAUGHT_UP);
-        }
-
-        @Override
-        public void acceptLoss(int range, long incarnation) {
-          events.add("accepted " + range);
-          be(range, RecoveryState.CAUGHT_UP);
-        }
-
-        @Override
-        public void gathered(int range, long incarnation, Holes withoutQuorum) {}
-
-        @Override
-        public void orphan(int range, long incarnation, long collections) {
-          events.add("orphaned " + range + " at " + collections);
-        }
-
-        @Override
-        public void deadKeys(
+        private void deadKeys(
             int range, byte[] from, int max, ActorRef<TombstoneProtocol.DeadKeys> replyTo) {
           List<DeadKey> all = dead;
           int first = from == null ? 0 : ByteBuffer.wrap(from).getInt();
@@ -105,8 +99,7 @@ final class ExchangingNode implements LocalHandlers {
           replyTo.tell(new TombstoneProtocol.DeadKeys(range, all.subList(first, end), next));
         }
 
-        @Override
-        public void discardExpired(TombstoneProtocol.DiscardExpired request) {
+        private void discardExpired(TombstoneProtocol.DiscardExpired request) {
           events.add("discard " + request.range() + " by " + request.millis());
           request
               .replyTo()
@@ -160,7 +153,10 @@ final class ExchangingNode implements LocalHandlers {
   }
 
   void be(int range, RecoveryState recovery, boolean canVerifyPeer) {
-    replicas.put(range, KnownReplicas.replica(replica.incarnation, 10, recovery, canVerifyPeer));
+    replicas.put(
+        range,
+        KnownReplicas.replica(
+            replica.incarnation, 10, recovery, canVerifyPeer, replica.hasOutdatedTable));
     replica.caughtUp = recovery == RecoveryState.CAUGHT_UP;
   }
 

@@ -170,7 +170,8 @@ class RecoveryExchangesTest {
         .containsExactly(new Attempt(7, 71, N2), new Attempt(7, 71, N3));
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
     exchanges.retain(Set.of());
-    assertThat(exchanges.isEmpty()).isTrue();
+    exchanges.add(7, 71, List.of(N2, N3), null);
+    assertThat(exchanges.begin(0, ALL)).as("exchanges of a forgotten replica").hasSize(2);
   }
 
   @ParameterizedTest
@@ -209,9 +210,9 @@ class RecoveryExchangesTest {
     List<RecoveryExchanges.Attempt> both = repair.begin(0, node -> true);
     repair.ended(both.get(0), RecoveryExchanges.Gain.ALL, rows(2, 5), 0);
     repair.ended(both.get(1), RecoveryExchanges.Gain.NONE, Holes.NONE, 0);
-    assertThat(repair.withoutQuorum(1)).isEqualTo(Holes.ALL);
+    assertThat(repair.withoutQuorum(1, 3)).isEqualTo(Holes.ALL);
     repair.ended(both.get(1), RecoveryExchanges.Gain.ALL, rows(4, 7), 0);
-    assertThat(repair.withoutQuorum(1)).isEqualTo(rows(2, 7));
+    assertThat(repair.withoutQuorum(1, 3)).isEqualTo(rows(2, 7));
   }
 
   private static Holes rows(int from, int to) {

@@ -99,7 +99,73 @@ class RecoverySupervisorTest {
   }
 
   @Test
-  void acceptedLossDoesNotWaitForOwnersThatMissedTombstoneCollections() {
+  void acceptedLossWaitsUntilAnOutdatedOwnerHasMergedItsTable() {
+    ExchangingNode outdated = cluster.node("n2");
+    own.be(RANGE, RecoveryState.CATCHING_UP);
+    own.replica.collections = 5;
+    own.unreachable.add(new NodeId("n3"));
+    outdated.be(RANGE, RecoveryState.CATCHING_UP);
+    start().tell(new RecoverySupervisor.AcceptLoss(RANGE));
+    expectRetriesWith("n2");
+
+    synchronized (outdated.replica) {
+      outdated.replica.hasOutdatedTable = true;
+      outdated.replica.collections = 5;
+    }
+    expectRetriesWith("n2");
+
+    outdated.replica.hasOutdatedTable = false;
+    passUntil("accepted 3");
+  }
+
+  private void expectRetriesWith(String node) {
+    long before = compared(node);
+    await()
+        .until(
+            () -> {
+              cluster.pass(Duration.ofSeconds(1));
+              return compared(node) > before + 2 || !own.events.isEmpty();
+            });
+    assertThat(own.events).isEmpty();
+  }
+
+  @Test
+  void acceptedLossSetsAnOutdatedTableAsideAndMergesItWithoutWaitingForOtherSuchTables() {
+    ExchangingNode ahead = cluster.node("n2");
+    own.be(RANGE, RecoveryState.CATCHING_UP);
+    own.unreachable.add(new NodeId("n3"));
+    ahead.be(RANGE, RecoveryState.CATCHING_UP);
+    ahead.replica.collections = 5;
+    ahead.replica.hasOutdatedTable = true;
+    start().tell(new RecoverySupervisor.AcceptLoss(RANGE));
+    passUntil("orphaned 3 at 5");
+
+    synchronized (own.replica) {
+      own.replica.incarnation++;
+      own.replica.collections = 5;
+      own.replica.hasOutdatedTable = true;
+      own.be(RANGE, RecoveryState.CATCHING_UP);
+    }
+    passUntil("merged");
+    ahead.replica.hasOutdatedTable = false;
+    passUntil("accepted 3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void outdatedTableIsMergedOnlyWithoutAQuorumOfIntactOwners(boolean hasQuorum) {
+    own.replica.hasOutdatedTable = true;
+    own.be(RANGE, RecoveryState.CATCHING_UP);
+    if (!hasQuorum) {
+      own.unreachable.add(new NodeId("n3"));
+    }
+    start().tell(new RecoverySupervisor.AcceptLoss(RANGE));
+    passUntil("accepted 3");
+    assertThat(own.events).containsExactly(hasQuorum ? "merged nothing" : "merged", "accepted 3");
+  }
+
+  @Test
+  void acceptedLossDoesNotWaitForOutdatedOwnersThatCountAsCaughtUp() {
     own.be(RANGE, RecoveryState.CATCHING_UP);
     own.replica.collections = 5;
     start().tell(new RecoverySupervisor.AcceptLoss(RANGE));

@@ -109,7 +109,7 @@ class ReplicaVerificationTest {
     verification.add(POSITION, List.of(N2));
     assertThat(verification.verdict(7, ALL)).isEqualTo(Verdict.CONFIRMED);
     verification.retain(Set.of());
-    assertThat(verification.isEmpty()).isTrue();
+    assertThat(verification.verdict(7, ALL)).isEqualTo(Verdict.OPEN);
   }
 
   private void confirm(NodeId node) {

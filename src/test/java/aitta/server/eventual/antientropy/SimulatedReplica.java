@@ -42,6 +42,7 @@ final class SimulatedReplica {
   long collections;
   long keptFrom;
   boolean caughtUp = true;
+  volatile boolean hasOutdatedTable;
   int keysPerPiece = KEYS_PER_PAGE;
   AcceptorState state = AcceptorState.NONE;
   final List<AcceptorState> heard = new ArrayList<>();
@@ -195,7 +196,8 @@ final class SimulatedReplica {
         ExchangingNode.FIRST_EPOCH,
         state,
         keptFrom,
-        List.of());
+        List.of(),
+        hasOutdatedTable);
   }
 
   private RangeMessage.Piece piece(RangeMessage.FetchPiece fetch) {

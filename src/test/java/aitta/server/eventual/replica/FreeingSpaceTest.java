@@ -250,7 +250,8 @@ class FreeingSpaceTest extends ReplicaFixture {
   @Test
   void replicaIsNotRebuiltWhileAPeerKeepsTheRoundsThatItMissed() {
     get(replica.store(KEY, Writes.set(PEER, 1, "kept")));
-    ReplicaStatus ahead = new ReplicaStatus(77, 9, 5, true, 1, AcceptorState.NONE, 1, List.of());
+    ReplicaStatus ahead =
+        new ReplicaStatus(77, 9, 5, true, 1, AcceptorState.NONE, 1, List.of(), false);
     get(replica.ask(new RangeMessage.Compare(2, RANGE, ahead, 1)));
     applyRounds(1, 5);
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("kept");

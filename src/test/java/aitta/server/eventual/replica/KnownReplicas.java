@@ -49,9 +49,26 @@ public final class KnownReplicas {
   /** Creates the summary of a fake replica that has no table and no replica set. */
   public static ReplicaStatistics.ReplicaSummary replica(
       long incarnation, long seqNrToVerify, RecoveryState recovery, boolean canVerifyPeer) {
+    return replica(incarnation, seqNrToVerify, recovery, canVerifyPeer, false);
+  }
+
+  public static ReplicaStatistics.ReplicaSummary replica(
+      long incarnation,
+      long seqNrToVerify,
+      RecoveryState recovery,
+      boolean canVerifyPeer,
+      boolean hasOutdatedTable) {
     ReplicaStatus status =
         new ReplicaStatus(
-            incarnation, 0, 0, recovery == RecoveryState.CAUGHT_UP, 0, AcceptorState.NONE);
+            incarnation,
+            0,
+            0,
+            recovery == RecoveryState.CAUGHT_UP,
+            0,
+            AcceptorState.NONE,
+            0,
+            List.of(),
+            hasOutdatedTable);
     return new ReplicaStatistics.ReplicaSummary(
         null,
         RangeStatistics.NONE,
@@ -67,7 +84,7 @@ public final class KnownReplicas {
 
   /** Creates the summary of a fake replica that has lost the given rows. */
   public static ReplicaStatistics.ReplicaSummary damaged(List<Holes.Span> lost) {
-    ReplicaStatus status = new ReplicaStatus(1, 0, 0, false, 0, AcceptorState.NONE, 0, lost);
+    ReplicaStatus status = new ReplicaStatus(1, 0, 0, false, 0, AcceptorState.NONE, 0, lost, false);
     return new ReplicaStatistics.ReplicaSummary(
         null,
         RangeStatistics.NONE,

@@ -100,7 +100,7 @@ class RangeReplicaEventsTest {
             new ReplicaSetup.Published(
                 new ReplicaStatistics(), new PeerPositions(), cache, new ChangeSignals()),
             new LogStarts(SELF, 1));
-    ReplicaGuardian.Origin fresh = new ReplicaGuardian.Origin(true, 0);
+    ReplicaGuardian.Origin fresh = new ReplicaGuardian.Origin(true, 0, List.of());
     EventSourcedBehaviorTestKit<Command, Event, State> started =
         EventSourcedBehaviorTestKit.create(
             system.kit().system(),

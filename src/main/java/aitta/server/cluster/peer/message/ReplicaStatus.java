@@ -21,6 +21,7 @@ import java.util.List;
  *     collection, or 0. It keeps the last round in any case.
  * @param lost the only rows that a damaged replica may lack. It is empty for any other replica, and
  *     in release 1.1.0.
+ * @param hasOutdatedTable whether the replica has set rows aside that an accepted loss would merge
  */
 public record ReplicaStatus(
     long incarnation,
@@ -30,7 +31,8 @@ public record ReplicaStatus(
     int epoch,
     AcceptorState acceptorState,
     long keptFrom,
-    List<Holes.Span> lost) {
+    List<Holes.Span> lost,
+    boolean hasOutdatedTable) {
   /** The status that a node reports if it has no replica of the range. */
   public static final ReplicaStatus NONE = new ReplicaStatus(0, 0, 0, false, 0, AcceptorState.NONE);
 
@@ -42,7 +44,7 @@ public record ReplicaStatus(
       boolean caughtUp,
       int epoch,
       AcceptorState acceptorState) {
-    this(incarnation, seqNr, collections, caughtUp, epoch, acceptorState, 0, List.of());
+    this(incarnation, seqNr, collections, caughtUp, epoch, acceptorState, 0, List.of(), false);
   }
 
   /** Returns whether this replica can supply all its rounds that follow round {@code number}. */

@@ -418,14 +418,31 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void soleOwnerDiscardsATableThatMissedTombstoneGarbageCollection() {
+  void outdatedTableSurvivesARestartAndSuppliesOnlyTheKeysWithoutAQuorum() {
     get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
+    get(replica.store(OTHER, Writes.set(PEER, 1, "replaced since")));
+    storeAll(
+        IntStream.rangeClosed(1, 1100)
+            .mapToObj(i -> new KeySiblings(Key.of("bucket", "key-" + i), Writes.set(PEER, i, "v")))
+            .toList());
     long incarnation = replica.replica().status().incarnation();
     get(replica.ask(new RangeMessage.Compare(1, RANGE, statusWithCollections(2), 0)));
     awaitOtherIncarnation(incarnation);
-    restartAsSoleOwner();
-    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+    reopen();
+    replica = ReplicaUnderTest.lost(system);
+    Siblings old = Writes.set(PEER, 1, "replaced since");
+    Siblings deleted =
+        old.write(old.context(), Version.tombstone(new Dot(PEER, 2), 2 << 16, false));
+    get(replica.store(OTHER, deleted));
+    assertThat(replica.replica().statistics().keys()).isLessThan(2);
+
+    mergeOutdated(Holes.ALL.without(Holes.Span.of(RowNames.of(KEY))));
+
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    assertThat(replica.fetch(OTHER)).isEqualTo(deleted);
+    for (int i = 1; i <= 1100; i++) {
+      assertThat(Writes.values(replica.fetch(Key.of("bucket", "key-" + i)))).containsExactly("v");
+    }
   }
 
   @Test
@@ -724,11 +741,13 @@ class WholeRangeTest extends ReplicaFixture {
     replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
     replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
 
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, OTHER, true))), Reason.DAMAGED);
+    mergeOutdated(Holes.ALL);
     assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("not copied yet");
     assertThat(replica.fetch(KEY)).isEqualTo(deleted);
     requireRefused(get(replica.ask(new EventualMessage.Fetch(6, destroyed, true))), Reason.DAMAGED);
     replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
-    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+    replica.awaitCaughtUp();
   }
 
   @Test
@@ -777,11 +796,16 @@ class WholeRangeTest extends ReplicaFixture {
     destroy(Holes.Span.of(RowNames.CONFLICTS));
   }
 
-  private void restartAsSoleOwner() {
-    reopen();
-    ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
-    replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
-    replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
+  private void mergeOutdated(Holes rows) {
+    assertThat(replica.replica().status().hasOutdatedTable()).isTrue();
+    await()
+        .until(
+            () -> {
+              replica.actor.tell(
+                  new RecoveryProtocol.MergeOutdated(replica.replica().incarnation(), rows));
+              return !replica.replica().status().hasOutdatedTable();
+            });
+    await().until(() -> replica.discarded.equals(List.of(TABLE)));
   }
 
   private List<DeadKey> dead() {
