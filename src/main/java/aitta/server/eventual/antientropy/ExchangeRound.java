@@ -39,22 +39,15 @@ public final class ExchangeRound {
    */
   private static final int MAX_COMPARISONS = 8;
 
+  /** What the replicas reported when the walk of their Merkle trees began. */
+  private record WalkStart(long ownIncarnation, FeedPosition ownAt, FeedPosition peerAt) {}
+
   private final int range;
   private final ExchangeRequests requests = new ExchangeRequests(this::restart);
   private @Nullable ReplicaStatus own;
   private @Nullable ReplicaStatus peer;
-  private long @Nullable [] ownBranches;
-  // The local replica's incarnation when the walk of the Merkle trees began. It changes if the
-  // replica loses data.
-  private long ownIncarnation;
-  // The local replica's change feed position at the last comparison of Merkle roots.
-  private @Nullable FeedPosition ownAt;
-  // The local replica's change feed position when the walk of the Merkle trees began.
-  private @Nullable FeedPosition ownAtWalkStart;
-  // The peer replica's change feed position when the walk of the Merkle trees began.
-  private @Nullable FeedPosition peerAtWalkStart;
   private int comparisons;
-  private boolean walked;
+  private @Nullable WalkStart walk;
   private boolean needsCopy;
 
   /**
@@ -99,7 +92,7 @@ public final class ExchangeRound {
 
   /** Continues as a new exchange, which relies on nothing that this one has found. */
   private void restart() {
-    walked = false;
+    walk = null;
     compare();
   }
 
@@ -118,27 +111,23 @@ public final class ExchangeRound {
 
   private void comparePeer(RangeMessage.Compared mine) {
     own = mine.theirs();
-    ownAt = mine.at();
-    ownBranches = mine.branches();
-    long root = ownBranches.length == 0 ? 0 : MerkleTree.rootOf(ownBranches);
+    long root = mine.branches().length == 0 ? 0 : MerkleTree.rootOf(mine.branches());
     // If the local replica has restarted during the exchange, it may have lost the repairs, so it
     // cannot claim to have the peer's data.
     FeedPosition had =
-        walked && ownAt.start() == Objects.requireNonNull(ownAtWalkStart).start()
-            ? peerAtWalkStart
+        walk != null && mine.at().start() == walk.ownAt().start()
+            ? walk.peerAt()
             : FeedPosition.BEGINNING;
     requests.requestAny(
         ExchangeSide.PEER,
-        id ->
-            new RangeMessage.Compare(
-                id, range, mine.theirs(), root, mine.at(), Objects.requireNonNull(had)),
+        id -> new RangeMessage.Compare(id, range, mine.theirs(), root, mine.at(), had),
         reply -> {
           if (reply instanceof RangeMessage.Compared theirs) {
-            compared(theirs);
+            compared(mine, theirs);
           } else {
             String why = ExchangeRequests.describe(ExchangeSide.PEER, reply);
             requests.end(
-                !walked && hasNoReplica(reply)
+                walk == null && hasNoReplica(reply)
                     ? new ExchangeStep.NoReplica(why)
                     : new ExchangeStep.Failed(why));
           }
@@ -149,13 +138,11 @@ public final class ExchangeRound {
     return reply instanceof PeerMessage.Refused refused && refused.reason() == Reason.NOT_OWNER;
   }
 
-  private void compared(RangeMessage.Compared theirs) {
-    if (!walked) {
+  private void compared(RangeMessage.Compared mine, RangeMessage.Compared theirs) {
+    if (walk == null) {
       peer = theirs.theirs();
-    }
-    if (walked
-        && (own().incarnation() != ownIncarnation
-            || theirs.theirs().incarnation() != peer().incarnation())) {
+    } else if (own().incarnation() != walk.ownIncarnation()
+        || theirs.theirs().incarnation() != peer().incarnation()) {
       // A replica has lost data during the exchange, so the repairs may be gone or incomplete.
       requests.fail("one of the replicas was replaced during the exchange");
       return;
@@ -166,23 +153,17 @@ public final class ExchangeRound {
     } else if (other.collections() < own().collections()) {
       catchUp(ExchangeSide.PEER, other.collections(), own());
     } else if (theirs.branches().length == 0) {
-      complete(true, theirs.at(), Objects.requireNonNull(ownAt));
-    } else if (walked) {
-      boolean isSame = theirs.at().start() == Objects.requireNonNull(peerAtWalkStart).start();
+      complete(true, theirs.at(), mine.at());
+    } else if (walk != null) {
+      boolean isSame = theirs.at().start() == walk.peerAt().start();
       // The Merkle roots still differ, because writes arrived during the exchange.
-      complete(
-          false,
-          theirs.at(),
-          Objects.requireNonNull(isSame ? ownAtWalkStart : FeedPosition.BEGINNING));
+      complete(false, theirs.at(), isSame ? walk.ownAt() : FeedPosition.BEGINNING);
     } else if (needsCopy) {
       needsCopy = false;
       new RangeCopy(requests, range, own(), this::restart).resume();
     } else {
-      walked = true;
-      ownAtWalkStart = ownAt;
-      peerAtWalkStart = theirs.at();
-      ownIncarnation = own().incarnation();
-      compareBranches(theirs.branches());
+      walk = new WalkStart(own().incarnation(), mine.at(), theirs.at());
+      compareBranches(mine.branches(), theirs.branches());
     }
   }
 
@@ -251,9 +232,8 @@ public final class ExchangeRound {
         });
   }
 
-  private void compareBranches(long[] theirs) {
-    long[] mine =
-        Objects.requireNonNull(ownBranches).length == 0 ? new long[theirs.length] : ownBranches;
+  private void compareBranches(long[] ownBranches, long[] theirs) {
+    long[] mine = ownBranches.length == 0 ? new long[theirs.length] : ownBranches;
     int[] differing = IntStream.range(0, theirs.length).filter(i -> mine[i] != theirs[i]).toArray();
     if (mine.length != theirs.length) {
       requests.fail(

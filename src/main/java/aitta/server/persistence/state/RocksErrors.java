@@ -67,18 +67,6 @@ final class RocksErrors {
     return new StorageException(message, e);
   }
 
-  /**
-   * Returns the exception for a failed write or flush. Corruption reported here was found by
-   * compaction and stops all writes.
-   *
-   * @param tables the tables that may have rows in the corrupt file
-   */
-  static StorageException ofWrite(RocksDBException e, String doing, Set<TableId> tables) {
-    return isCorruption(e)
-        ? new CorruptionException(doing + ": " + e.getMessage(), file(e), tables, true, e)
-        : of(e, doing, tables);
-  }
-
   /** Returns the exception for a failure to open the store in {@code dir}. */
   static StorageException ofOpen(RocksDBException e, Path dir) {
     String found = String.valueOf(e.getMessage());

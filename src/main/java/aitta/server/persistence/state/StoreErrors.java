@@ -51,11 +51,15 @@ final class StoreErrors {
    * @param tables all tables of the store
    */
   StorageException of(RocksDBException e, String doing, Set<TableId> tables) {
-    boolean isDamage = RocksErrors.isCorruption(e);
-    Set<TableId> affected = isDamage ? tablesIn(RocksErrors.file(e), tables) : Set.of();
-    StorageException error = RocksErrors.ofWrite(e, doing, affected);
-    if (isDamage && damage == null) {
-      damage = (CorruptionException) error;
+    StorageException error = RocksErrors.of(e, doing, Set.of());
+    if (RocksErrors.isCorruption(e)) {
+      String file = RocksErrors.file(e);
+      error =
+          new CorruptionException(
+              doing + ": " + e.getMessage(), file, tablesIn(file, tables), true, e);
+      if (damage == null) {
+        damage = (CorruptionException) error;
+      }
     }
     last = error;
     return error;
