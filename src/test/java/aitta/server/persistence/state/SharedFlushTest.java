@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
@@ -30,10 +29,8 @@ class SharedFlushTest {
       caller.start();
       waiting.add(caller);
     }
-    // A caller that still waits for the lock has not requested its flush yet.
-    await()
-        .until(
-            () -> waiting.stream().allMatch(t -> LockSupport.getBlocker(t) instanceof Condition));
+    // A caller requests its flush before it waits for the lock.
+    await().until(() -> waiting.stream().allMatch(t -> LockSupport.getBlocker(t) != null));
     firstMayEnd.countDown();
     first.get();
     for (Thread caller : waiting) {
