@@ -117,7 +117,7 @@ class HintStoreEventsTest {
     put(TWO, A);
     responses.expectNoMessage(Duration.ZERO);
 
-    Hint hint = new Hint(10, ONE.join(TWO));
+    Hint hint = new Hint(20, ONE.join(TWO));
     assertThat(flush()).containsExactly(new HintsStored(List.of(new StoredHint(FOR_A, hint))));
 
     assertThat(responses.receiveSeveralMessages(2))
