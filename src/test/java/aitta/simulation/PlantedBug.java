@@ -283,7 +283,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   CAUGHT_UP_TOO_EARLY(ReplicaBugs::caughtUpTooEarly, Check.QUORUM_OVERLAP, "amnesia:3971"),
   /** Anti-entropy acknowledges versions and drops them. */
   EXCHANGE_STORES_NOTHING(
-      ReplicaBugs::exchangeStoresNothing, Check.COMES_TO_REST, "random-faults:1589"),
+      ReplicaBugs::exchangeStoresNothing, Check.COMES_TO_REST, "random-faults:2383"),
   /**
    * After a crash, a replica reuses its writer id (its identity in version vectors), so two
    * versions can get the same identifier.
@@ -315,7 +315,7 @@ enum PlantedBug implements Supplier<BugHooks> {
    * A replica sends a new version to the other replicas without the concurrent versions (siblings)
    * of the same key.
    */
-  SIBLING_SENT_ALONE(SiblingsBugs::siblingSentAlone, Check.NO_LOST_WRITE, "random-faults:3971"),
+  SIBLING_SENT_ALONE(SiblingsBugs::siblingSentAlone, Check.NO_LOST_WRITE, "random-faults:3971/4"),
   /**
    * An owner that stores a last-write-wins write does not report that it already has a version with
    * a newer timestamp.
