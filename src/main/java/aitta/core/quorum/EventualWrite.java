@@ -7,6 +7,7 @@ import aitta.core.version.ClientContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one write to an eventual bucket. The coordinator reports events to the
@@ -69,6 +70,7 @@ public final class EventualWrite {
   private final int sealedEpoch;
   Route route; // the owners to which the newest version is sent
   private WritePhase phase;
+  private @Nullable WriteRound newestRound;
   boolean isSlow; // whether the first timeout for the owners' responses has passed
   int rereads; // how often the context was read after the first version was sent
   private long wakeAt;
@@ -150,6 +152,11 @@ public final class EventualWrite {
     return phase instanceof Preparing;
   }
 
+  /** Returns the hints for overdue owners that the coordinator must send if it ends early. */
+  public List<WriteRound.Send> deferredHints() {
+    return newestRound == null ? List.of() : newestRound.deferredHints();
+  }
+
   // ---- Operations used by the WritePhase subclasses
 
   <P extends WritePhase> P become(P next) {
@@ -179,7 +186,8 @@ public final class EventualWrite {
    */
   WriteRound round() {
     int caughtUp = request.latest() && isStrictQuorum() ? quorum() : 0;
-    return new WriteRound(WriteRound.Plan.of(self, route, w(), request.strict(), caughtUp));
+    newestRound = new WriteRound(WriteRound.Plan.of(self, route, w(), request.strict(), caughtUp));
+    return newestRound;
   }
 
   /**

@@ -327,6 +327,11 @@ public final class WriteRound {
     return cannotCount ? List.of() : hintSilentOwners(new ArrayList<>());
   }
 
+  /** Returns the hints that {@link #slow} has deferred and that are still needed. */
+  List<Send> deferredHints() {
+    return slow ? hintSilentOwners(new ArrayList<>()) : List.of();
+  }
+
   private List<Send> hintSilentOwners(List<Send> sends) {
     for (NodeId owner : plan.owners()) {
       if (deliveries.get(owner) == Delivery.SENT) {

@@ -543,6 +543,7 @@ class WriteCoordinator implements Coordinator {
   }
 
   private Coordinator end() {
+    write.deferredHints().forEach(this::send);
     close();
     return ENDED;
   }

@@ -546,6 +546,25 @@ class WriteTest {
   }
 
   @Test
+  void writeThatMayNotLingerKeepsTheDeferredHintForAnOverdueOwner() {
+    cluster.takeAway("d");
+    cluster.takeAway("e");
+    cluster.node("a").accounts.lingering().newPermit().adjust(1L << 30);
+    cluster.network.silence(C);
+    cluster.network.holdWhere(
+        (to, envelope) -> to.equals(B) && envelope.message() instanceof EventualMessage.Store);
+    CompletableFuture<Outcome> outcome = cluster.node("a").submit(put("v"));
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    // The first timeout makes the write read its context, and the second makes C overdue.
+    cluster.pass(FALLBACK_AFTER.multipliedBy(2).plusMillis(100));
+    assertThat(valuesOf(cluster.node("a").hints.heldFor(C, KEY))).isEmpty();
+
+    cluster.network.release();
+    done(cluster.get(outcome));
+    cluster.passUntil(() -> valuesOf(cluster.node("a").hints.heldFor(C, KEY)).contains("v"));
+  }
+
+  @Test
   void hintsOnTheCoordinatingOwnerDoNotCountTowardsTheWriteQuorum() {
     cluster.takeAway("b");
     cluster.takeAway("c");
