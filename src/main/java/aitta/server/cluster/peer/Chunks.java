@@ -79,14 +79,11 @@ public final class Chunks {
     Partial partial = partials.computeIfAbsent(id, k -> new Partial(chunk.count()));
     if (partial.pieces.length != chunk.count() || partial.pieces[chunk.index()] != null) {
       return null;
-    } else if (!held.tryOverdraw(chunk.bytes().size())) {
-      held.adjust(-partial.bytes);
-      partials.remove(id);
-      return null;
     }
     partial.pieces[chunk.index()] = chunk.bytes();
     partial.present++;
     partial.bytes += chunk.bytes().size();
+    held.adjust(chunk.bytes().size());
     partial.lastPieceNanos = nowNanos;
     partials.remove(id);
     if (partial.present < chunk.count()) {

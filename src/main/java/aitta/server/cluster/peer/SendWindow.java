@@ -66,7 +66,7 @@ final class SendWindow {
 
   /**
    * Sends a message unless the window is full. The last message may exceed the limit, so a message
-   * can be sent if the node has memory for it at all.
+   * of any size can be sent.
    *
    * @param isAwaited whether a caller waits for this very message, which cannot wait for room. Such
    *     messages get twice the room of a peer that keeps up, so that replication cannot crowd them
@@ -81,12 +81,10 @@ final class SendWindow {
     boolean lags = now - oldestNanos >= LAG_NANOS;
     long limit =
         isAwaited ? 2 * account.capacity() : lags ? share : Math.max(share, account.capacity());
-    boolean hasRoom = sent - acknowledged < limit && permit.tryOverdraw(bytes);
-    boolean isSent = hasRoom && transmit.getAsBoolean();
+    boolean isSent = sent - acknowledged < limit && transmit.getAsBoolean();
     if (isSent) {
+      permit.adjust(bytes);
       sent += bytes;
-    } else if (hasRoom) {
-      permit.adjust(-bytes);
     }
     probeIfDue();
     return isSent;

@@ -281,9 +281,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     } else if (reply instanceof RangeMessage.Piece piece) {
       long bytes = piece.bytes();
       flight.carriedPiece(bytes, nanos());
-      if (!Objects.requireNonNull(call.memory).arrived(bytes)) {
-        return follow(round.abort("this node has no memory for the received keys"), null);
-      }
+      Objects.requireNonNull(call.memory).arrived(bytes);
     }
     Behavior<Event> next = follow(round.replied(tag, reply), call);
     calls.remove(tag);

@@ -35,10 +35,10 @@ public final class SharedTransfers {
       return ofShare.bytes();
     }
 
-    /** Frees what the piece does not need, and returns whether the node has room for the rest. */
-    boolean arrived(long bytes) {
+    /** Frees what the piece does not need, and counts the rest against the node's account. */
+    void arrived(long bytes) {
       ofShare.shrinkTo(bytes);
-      return ofAccount.tryOverdraw(bytes);
+      ofAccount.adjust(bytes);
     }
 
     void release() {

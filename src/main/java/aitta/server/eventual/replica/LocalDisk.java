@@ -35,8 +35,7 @@ public record LocalDisk(
     }
     // Other work draws from the same account, and must not be able to stop all writes.
     Account account = budget.account();
-    boolean hasItsShare = account.isFull() && budget.bytes() >= account.capacity() / 4;
-    return hasItsShare || account.isNodeFull() ? Reason.OVERLOADED : null;
+    return account.isFull() && budget.bytes() >= account.capacity() / 4 ? Reason.OVERLOADED : null;
   }
 
   /** Maps a failure to read a table to the reason that is given in the refusal. */

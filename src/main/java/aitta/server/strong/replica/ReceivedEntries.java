@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <p>A write is committed without the slowest follower, so nothing else keeps its entries from
  * piling up in all ranges. An append for which there is no memory is dropped, and the leader
- * repeats it. Appends may overdraw the account, so large entries cannot starve.
+ * repeats it. The size of an append never decides this, so large entries cannot starve.
  */
 final class ReceivedEntries {
   private final Account account;
@@ -50,10 +50,13 @@ final class ReceivedEntries {
       return false;
     }
     Permit permit = permits.get(range);
-    long bytes = 0;
-    for (Entry entry : append.entries()) {
-      bytes += entry.content().sizeBytes();
+    if (permit != null) {
+      long bytes = 0;
+      for (Entry entry : append.entries()) {
+        bytes += entry.content().sizeBytes();
+      }
+      permit.adjust(bytes);
     }
-    return permit == null || permit.tryOverdraw(bytes);
+    return true;
   }
 }

@@ -12,7 +12,7 @@ import java.util.Locale;
  *
  * <p>The heap is divided among the node's {@link Accounts}, the caches, the actors and the clients'
  * connections. With the default settings, these parts add up to at most the heap. That includes
- * overdrafts, which the accounts borrow from each other.
+ * overdrafts, except those of the accounts for sending and storing.
  *
  * @param bodyBytes the limit for the commands of one connection
  * @param replyBytes the capacity of the account for replies

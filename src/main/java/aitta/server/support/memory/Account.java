@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * lets a node store whatever a node with a larger heap has accepted. Code that takes sizes from
  * clients must check them against a size limit first.
  *
- * <p>Such claims and {@link Permit#tryOverdraw} borrow what the node's other accounts leave unused.
- * Every claim must therefore also fit into the {@link Pool} of all accounts.
+ * <p>Such claims and {@link Permit#tryOverdraw} borrow what the other accounts of its {@link Pool}
+ * leave unused. Every claim must therefore also fit into that pool.
  *
  * <p>Work that learns its size only as its data arrives cannot claim it in advance, and uses {@link
  * Permit#continueOrWait} instead. All such work may grow while a third of the account is in use at
@@ -112,17 +112,12 @@ public final class Account {
   }
 
   public boolean isFull() {
-    return used() >= capacity || isNodeFull();
-  }
-
-  /** Returns whether the node's accounts together are full, so that none may be overdrawn. */
-  public boolean isNodeFull() {
-    return pool.isExhausted();
+    return used() >= capacity || pool.isExhausted();
   }
 
   /** Returns whether less than half of the account is in use, so that optional work may start. */
   public boolean hasSpareRoom() {
-    return used() < capacity / 2 && !isNodeFull();
+    return used() < capacity / 2 && !pool.isExhausted();
   }
 
   public synchronized Contention contention() {
@@ -212,7 +207,7 @@ public final class Account {
 
   synchronized Permit.Progress continueOrWait(Permit permit, long maxBytes, Runnable onResumed) {
     permit.wanted = maxBytes;
-    if (permit.isReleased || isNodeFull()) {
+    if (permit.isReleased || pool.isExhausted()) {
       return Permit.Progress.REFUSED;
     } else if (waitingForTurn.contains(permit)) {
       return Permit.Progress.WAIT;

@@ -37,15 +37,19 @@ public record Accounts(
     }
   }
 
-  /** Creates empty accounts that together grant at most the sum of their capacities. */
+  /**
+   * Creates empty accounts. Those for sending and storing neither lend nor borrow, so that clients
+   * cannot stop replication, and dead peers cannot take the clients' memory. The others together
+   * grant at most the sum of their capacities.
+   */
   public static Accounts of(Shares shares) {
-    Pool pool = new Pool(shares.total());
+    Pool pool = new Pool(shares.total() - shares.sending() - shares.storing());
     return new Accounts(
         pool.open("requests", shares.requests()),
         pool.open("replies", shares.replies()),
         pool.open("execution", shares.execution()),
-        pool.open("sending", shares.sending()),
-        pool.open("storing", shares.storing()),
+        new Account("sending", shares.sending()),
+        new Account("storing", shares.storing()),
         pool.open("lingering", shares.lingering()),
         pool.open("feeds", shares.feeds()));
   }

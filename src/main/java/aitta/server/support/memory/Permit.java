@@ -13,7 +13,7 @@ public final class Permit {
     CONTINUE,
     /** The work must take no more data until its callback runs. */
     WAIT,
-    /** Too many permits wait already, or the node is full, so the work must be given up. */
+    /** Too many permits wait already, or the pool is full, so the work must be given up. */
     REFUSED
   }
 
@@ -63,9 +63,9 @@ public final class Permit {
   }
 
   /**
-   * Adds bytes that cannot wait, even beyond the account's capacity, if the node's other accounts
+   * Adds bytes that cannot wait, even beyond the account's capacity, if the pool's other accounts
    * leave them unused. As much as this permit holds already must stay free, so that the permit of a
-   * stalled peer cannot take everything. A released permit counts nothing, and refuses nothing.
+   * stalled client cannot take everything. A released permit counts nothing, and refuses nothing.
    *
    * @return false if the caller must drop the data
    */
@@ -130,7 +130,7 @@ public final class Permit {
 
   /**
    * Records that admitted work has grown or shrunk, without ending a wait. The change is never
-   * refused, so the caller must admit no work while {@link Account#isNodeFull} holds.
+   * refused, so the caller must limit the work that it admits.
    *
    * @throws IllegalArgumentException if the permit holds fewer bytes than the change would free
    */

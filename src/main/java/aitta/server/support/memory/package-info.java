@@ -10,7 +10,8 @@
  *   <li>Waiting cannot deadlock. A permit holds nothing while it waits for bytes, the permit that
  *       has an account's turn never waits for that account, and work waits only for accounts that
  *       {@link aitta.server.support.memory.Accounts} lists after those it holds.
- *   <li>No claim or overdraft takes the accounts together beyond the sum of their capacities.
+ *   <li>No claim or overdraft takes the accounts of a pool beyond the sum of their capacities.
+ *   <li>Sending and storing never depend on what other accounts hold.
  *   <li>All accounts are empty on a node that has no work.
  * </ul>
  */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import aitta.server.support.memory.Account;
-import aitta.server.support.memory.Accounts;
 import aitta.server.support.memory.Permit;
 import java.util.List;
 import java.util.Random;
@@ -100,17 +99,6 @@ class ChunksTest {
 
     assertThat(whole).isEqualTo(message);
     assertThat(storing.used()).isZero();
-  }
-
-  @Test
-  void messageIsDroppedIfTheOtherAccountsCannotLendItsMemory() {
-    Account small = Accounts.of(new Accounts.Shares(1, 1, 1, 1, Chunk.BYTES, 1, 1)).storing();
-    Chunks limited = new Chunks(small.newPermit(), 1000);
-
-    for (Chunk chunk : cut(A, 1, message(2 * Chunk.BYTES, 1))) {
-      assertThat(limited.add(chunk, 0)).isNull();
-    }
-    assertThat(small.used()).isZero();
   }
 
   @Test

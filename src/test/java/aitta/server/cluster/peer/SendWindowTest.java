@@ -31,6 +31,16 @@ class SendWindowTest {
   }
 
   @Test
+  void deadPeersBlockNeitherAnEmptyWindowNorTheClients() {
+    Accounts node = Accounts.of(new Accounts.Shares(100, 100, 100, 100, 100, 100, 100));
+    for (int peer = 0; peer < 5; peer++) {
+      SendWindow channel = new SendWindow(node.sending(), this::probe, () -> nanos, () -> {});
+      assertThat(channel.send(200, false, () -> true)).isTrue();
+    }
+    assertThat(node.requests().newPermit().tryGrow(100)).isTrue();
+  }
+
+  @Test
   void responseToAProbeFreesOnlyTheBytesThatWereSentBeforeIt() {
     assertThat(send(500)).isTrue();
     assertThat(send(500)).isTrue();
@@ -108,16 +118,6 @@ class SendWindowTest {
     assertThat(window.send(200, true, () -> true)).isTrue();
     assertThat(window.send(800, true, () -> true)).isTrue();
     assertThat(window.send(1, true, () -> true)).isFalse();
-  }
-
-  @Test
-  void awaitedMessageIsRefusedIfTheOtherAccountsCannotLendItsMemory() {
-    Accounts node = Accounts.of(new Accounts.Shares(100, 100, 100, 100, 100, 100, 100));
-    SendWindow channel = new SendWindow(node.sending(), this::probe, () -> nanos, () -> {});
-
-    assertThat(channel.send(701, true, () -> true)).isFalse();
-    assertThat(channel.send(700, true, () -> false)).isFalse();
-    assertThat(channel.send(700, true, () -> true)).isTrue();
   }
 
   @Test

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Accounts;
-import aitta.server.support.memory.Permit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -84,9 +84,13 @@ class MemoryBudgetTest {
     }
   }
 
-  /** Asks each account for more than the heap in every way, and returns what they have granted. */
+  /** Fills all accounts, asks the pooled ones for more than the heap, and returns their use. */
   private static long flood(Accounts accounts, long heapMib) {
     for (Account account : accounts.all()) {
+      if (account == accounts.sending() || account == accounts.storing()) {
+        assertThat(account.newPermit().tryGrow(account.capacity())).isTrue();
+        continue;
+      }
       account.newPermit().tryAcquire(heapMib * MIB);
       account.newPermit().tryGrow(account.capacity() / 8);
       account.newPermit().acquireOrWait(heapMib * MIB, () -> {});
@@ -99,19 +103,14 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void smallestHeapCanReplicateTheLargestEntry() throws IOException {
-    long entry = 17 * MIB;
-    Accounts leader = Accounts.of(budget(65536, 171, "").shares());
-    assertThat(leader.requests().newPermit().tryOverdraw(entry)).isTrue();
-    assertThat(leader.execution().newPermit().tryGrow(leader.execution().capacity())).isTrue();
-    assertThat(leader.sending().newPermit().tryOverdraw(entry)).isTrue();
-    assertThat(leader.sending().newPermit().tryOverdraw(entry)).isTrue();
+  void smallestHeapCanReplicateTheLargestEntryWhateverClientsHold() throws IOException {
+    Accounts node = Accounts.of(budget(65536, 171, "").shares());
+    node.requests().newPermit().adjust(171 * MIB);
 
-    Account follower = Accounts.of(budget(65536, 171, "").shares()).storing();
-    Permit arriving = follower.newPermit();
-    assertThat(follower.newPermit().acquireOrWait(2 * entry, () -> {})).isTrue();
-    assertThat(arriving.tryOverdraw(entry - 1)).isTrue();
-    assertThat(arriving.tryOverdraw(1)).isTrue();
+    for (Account account : List.of(node.sending(), node.storing())) {
+      assertThat(account.isFull()).isFalse();
+      assertThat(account.newPermit().acquireOrWait(2 * 17 * MIB, () -> {})).isTrue();
+    }
   }
 
   @Test
