@@ -49,6 +49,7 @@ public final class ExchangeRound {
   private int comparisons;
   private @Nullable WalkStart walk;
   private boolean needsCopy;
+  private boolean salvages;
 
   /**
    * Creates an exchange, which begins with {@link #start}.
@@ -58,6 +59,16 @@ public final class ExchangeRound {
   public ExchangeRound(int range, boolean needsCopy) {
     this.range = range;
     this.needsCopy = needsCopy;
+  }
+
+  /**
+   * Creates an exchange that copies the rows that the local replica may lack even from a peer that
+   * has missed tombstone collections. Deleted keys can return, so it requires an accepted loss.
+   */
+  static ExchangeRound salvaging(int range) {
+    ExchangeRound round = new ExchangeRound(range, false);
+    round.salvages = true;
+    return round;
   }
 
   public List<ExchangeStep> start() {
@@ -160,7 +171,7 @@ public final class ExchangeRound {
       complete(false, theirs.at(), isSame ? walk.ownAt() : FeedPosition.BEGINNING);
     } else if (needsCopy) {
       needsCopy = false;
-      new RangeCopy(requests, range, own(), this::restart).resume();
+      new RangeCopy(requests, range, own(), false, this::restart).resume();
     } else {
       walk = new WalkStart(own().incarnation(), mine.at(), theirs.at());
       compareBranches(mine.branches(), theirs.branches());
@@ -196,10 +207,12 @@ public final class ExchangeRound {
    */
   private void catchUp(ExchangeSide behind, long applied, ReplicaStatus ahead) {
     if (!ahead.hasRoundsAfter(applied)) {
-      requests.end(
-          ahead.isCatchingUp()
-              ? new ExchangeStep.RoundsMissing(behind, peer())
-              : oldReplica(behind));
+      ExchangeStep.End missing = new ExchangeStep.RoundsMissing(behind, peer());
+      if (salvages && behind == ExchangeSide.PEER && ahead.isCatchingUp()) {
+        new RangeCopy(requests, range, own(), true, () -> requests.end(missing)).resume();
+      } else {
+        requests.end(ahead.isCatchingUp() ? missing : oldReplica(behind));
+      }
       return;
     }
     requests.request(

@@ -4,6 +4,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.Holes;
 
 /**
  * Copies all keys of the peer's replica into the local replica, in large pieces and in the order of
@@ -18,6 +19,7 @@ final class RangeCopy {
   private final ExchangeRequests requests;
   private final int range;
   private final ReplicaStatus own;
+  private final boolean salvages;
   private final Runnable done;
   private byte[] after = new byte[0];
   private long nextBytes = 1; // The value 0 means that no key is left.
@@ -28,12 +30,15 @@ final class RangeCopy {
    * Creates a copy, which starts with {@link #resume}.
    *
    * @param own status of this node's replica, which accompanies the pieces
+   * @param salvages see {@link ExchangeRound#salvaging}
    * @param done called when all pieces are stored, or when the peer cannot supply more of them
    */
-  RangeCopy(ExchangeRequests requests, int range, ReplicaStatus own, Runnable done) {
+  RangeCopy(
+      ExchangeRequests requests, int range, ReplicaStatus own, boolean salvages, Runnable done) {
     this.requests = requests;
     this.range = range;
     this.own = own;
+    this.salvages = salvages;
     this.done = done;
   }
 
@@ -53,7 +58,8 @@ final class RangeCopy {
 
   private void fetched(PeerMessage.PeerResponse reply) {
     isFetching = false;
-    if (reply instanceof RangeMessage.Piece piece && piece.collections() == own.collections()) {
+    if (reply instanceof RangeMessage.Piece piece
+        && (salvages || piece.collections() == own.collections())) {
       store(piece);
     } else if (reply instanceof RangeMessage.Piece) {
       // A piece from another round of tombstone garbage collection could resurrect deleted keys.
@@ -70,13 +76,16 @@ final class RangeCopy {
     int keys = piece.siblings().size();
     if (keys > 0) {
       after = RowNames.of(piece.siblings().get(keys - 1).key());
+      Holes rows = salvages ? own.unreliableRows() : Holes.ALL;
+      var wanted =
+          piece.siblings().stream().filter(one -> rows.contains(RowNames.of(one.key()))).toList();
       storing++;
       requests.store(
           ExchangeSide.OWN,
-          id -> new RangeMessage.StoreSiblings(id, range, own, piece.siblings()),
+          id -> new RangeMessage.StoreSiblings(id, range, own, wanted),
           () -> {
             storing--;
-            requests.keysRepaired.add(keys);
+            requests.keysRepaired.add(wanted.size());
             resume();
           });
     }

@@ -44,8 +44,13 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
    * Identifies an anti-entropy exchange of one range with one peer.
    *
    * @param catchUp whether this node's replica is catching up, which gives the exchange priority
+   * @param salvages see {@link ExchangeRound#salvaging}
    */
-  public record Task(int range, NodeId peer, boolean catchUp) {}
+  public record Task(int range, NodeId peer, boolean catchUp, boolean salvages) {
+    public Task(int range, NodeId peer, boolean catchUp) {
+      this(range, peer, catchUp, false);
+    }
+  }
 
   /**
    * The result of an anti-entropy exchange, with the numbers of keys that it compared and repaired.

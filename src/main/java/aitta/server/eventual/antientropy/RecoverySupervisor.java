@@ -102,6 +102,8 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private final Map<Task, Attempt> attempts = new HashMap<>();
   // For each range, the incarnation of the recovering replica whose loss an operator has accepted.
   private final Map<Integer, Long> accepted = new HashMap<>();
+  // The last result, other than a failure, of each exchange since the loss was accepted.
+  private final Map<Attempt, ExchangeStep.End> answers = new HashMap<>();
   private final RecoveryLog log;
   private boolean wasIdle; // True if no replica was recovering at the previous tick.
 
@@ -185,6 +187,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
         accepted.remove(range);
       }
     }
+    answers.keySet().removeIf(one -> !isAccepted(one.range(), one.incarnation()));
     if (log.note(ranges.size(), caughtUp, unverified.size(), catchingUp.size(), millis())) {
       setup.allCaughtUp().run();
     }
@@ -367,7 +370,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
           }
         });
     for (Attempt attempt : exchanges.begin(millis(), owners::isReachable)) {
-      Task task = new Task(attempt.range(), attempt.peer(), true);
+      Task task = new Task(attempt.range(), attempt.peer(), true, mustSalvage(attempt));
       attempts.put(task, attempt);
       setup.repairs().tell(new RepairScheduler.CatchUp(task, exchangeEnded));
     }
@@ -380,32 +383,53 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
           ended.end() instanceof ExchangeStep.Completed completed
               ? completed.peer().unreliableRows()
               : Holes.ALL;
-      exchanges.ended(attempt, gainOf(attempt, ended.end()), unreliable, millis());
+      exchanges.ended(attempt, gainOf(attempt, ended), unreliable, millis());
       log.exchanged(ended.keysRepaired());
-      if (isAccepted(attempt.range(), attempt.incarnation())) {
+      if (isAccepted(attempt.range(), attempt.incarnation())
+          && !(ended.end() instanceof ExchangeStep.Failed)) {
+        answers.put(attempt, ended.end());
         rebuildIfBehind(attempt, ended.end());
       }
     }
     return this;
   }
 
-  /** After an accepted loss, a replica no longer waits for the rounds that it has missed. */
+  /** Returns whether every reachable owner has had the chance to supply missing rounds. */
+  private boolean hasAskedAllOwners(Attempt attempt) {
+    return owners.othersOf(attempt.range()).stream()
+        .filter(owners::isReachable)
+        .allMatch(
+            one -> answers.containsKey(new Attempt(attempt.range(), attempt.incarnation(), one)));
+  }
+
+  /** A recovering owner merges its own outdated table. Any other outdated replica is copied. */
+  private boolean mustSalvage(Attempt attempt) {
+    return answers.get(attempt) instanceof ExchangeStep.RoundsMissing missing
+        && missing.behind() == ExchangeSide.PEER
+        && (missing.peer().caughtUp() || !owners.of(attempt.range()).contains(attempt.peer()))
+        && hasAskedAllOwners(attempt);
+  }
+
+  /** After an accepted loss, a replica no longer waits for rounds that no owner supplies. */
   private void rebuildIfBehind(Attempt attempt, ExchangeStep.End end) {
     long incarnation = attempt.incarnation();
-    if (end instanceof ExchangeStep.RoundsMissing missing && missing.behind() == ExchangeSide.OWN) {
+    if (end instanceof ExchangeStep.RoundsMissing missing
+        && missing.behind() == ExchangeSide.OWN
+        && hasAskedAllOwners(attempt)) {
       replicas.send(attempt.range(), new Rebuild(incarnation, missing.peer().collections()));
     } else if (end instanceof ExchangeStep.OldReplica old && old.side() == ExchangeSide.OWN) {
       replicas.send(attempt.range(), new Rebuild(incarnation, old.collections()));
     }
   }
 
-  private Gain gainOf(Attempt attempt, ExchangeStep.End end) {
+  private Gain gainOf(Attempt attempt, Ended ended) {
+    ExchangeStep.End end = ended.end();
     boolean isAccepted = isAccepted(attempt.range(), attempt.incarnation());
     boolean isOwner = owners.of(attempt.range()).contains(attempt.peer());
     if (isAccepted && end instanceof ExchangeStep.RoundsMissing missing) {
-      // Only a recovering owner takes part in an accepted loss, and makes its data mergeable.
-      boolean waits = missing.behind() == ExchangeSide.OWN || isOwner && !missing.peer().caughtUp();
-      return waits ? Gain.NONE : Gain.ALL;
+      return ended.task().salvages() && missing.behind() == ExchangeSide.PEER
+          ? Gain.ALL
+          : Gain.NONE;
     }
     if (end instanceof ExchangeStep.NoReplica) {
       return Gain.ALL;

@@ -216,7 +216,10 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
       setup.epochs().begins(task.range(), task.peer());
       boolean needsCopy =
           setup.replicas().of(task.range()).filter(ReplicaSummary::isUnfilled).isPresent();
-      ExchangeRound round = new ExchangeRound(task.range(), needsCopy);
+      ExchangeRound round =
+          task.salvages()
+              ? ExchangeRound.salvaging(task.range())
+              : new ExchangeRound(task.range(), needsCopy);
       getContext()
           .spawnAnonymous(
               RangeExchanger.create(shared, limiter, setup.transfers(), task, round, ended));

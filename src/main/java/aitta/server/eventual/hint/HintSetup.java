@@ -1,5 +1,6 @@
 package aitta.server.eventual.hint;
 
+import aitta.core.version.HybridTime;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.eventual.replica.SiblingLimits;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 /**
  * Settings and dependencies of a node's hint store.
@@ -49,10 +51,11 @@ public record HintSetup(
    *     the current time minus the tombstone grace period
    */
   public record Outdated(boolean isCopied, LongSupplier beforeMillis) {
-    /** A hint that is dated far ahead is outdated too, because its age is unknown. */
+    /** Release 1.1.0 dated a hint by its first write. A date far ahead proves nothing. */
     boolean includes(Hint hint, NodeClock clock) {
-      return hint.sinceMillis() < beforeMillis.getAsLong()
-          || hint.sinceMillis() > clock.horizonMillis();
+      return LongStream.of(
+              hint.sinceMillis(), HybridTime.millis(hint.siblings().highestTimestamp()))
+          .noneMatch(date -> date >= beforeMillis.getAsLong() && date <= clock.horizonMillis());
     }
   }
 }

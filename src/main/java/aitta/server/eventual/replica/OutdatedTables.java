@@ -12,7 +12,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.BiPredicate;
+import java.util.function.BiConsumer;
 
 /**
  * The tables that a replica has set aside because they missed a tombstone collection. A key that
@@ -38,8 +38,11 @@ final class OutdatedTables {
     return areNeeded;
   }
 
-  /** Reads one batch of rows. If {@code merge} refuses a key, the next batch begins with it. */
-  void mergeBatch(Holes wanted, BiPredicate<Key, Siblings> merge) {
+  /** Reads one batch of rows. After an exception, the next batch begins with the same row. */
+  void mergeBatch(Holes wanted, BiConsumer<Key, Siblings> merge) {
+    if (wanted.isEmpty()) {
+      unread.clear();
+    }
     if (!areNeeded || unread.isEmpty()) {
       return;
     }
@@ -52,8 +55,8 @@ final class OutdatedTables {
         byte[] value = scan.value();
         bytes += value.length;
         Siblings held = wanted.contains(position) ? readable(value) : Siblings.EMPTY;
-        if (!held.isEmpty() && !merge.test(RowNames.keyOf(position), held)) {
-          return;
+        if (!held.isEmpty()) {
+          merge.accept(RowNames.keyOf(position), held);
         }
       }
     }

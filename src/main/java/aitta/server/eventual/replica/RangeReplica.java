@@ -637,10 +637,18 @@ public final class RangeReplica
     return Effect().none();
   }
 
+  private void mergeOutdated(Key key, Siblings siblings) {
+    if (!rangeRequests.repair(key, siblings)) {
+      context
+          .getLog()
+          .error("The outdated siblings of {} are too large to merge, and are lost", key);
+    }
+  }
+
   private Effect<Event, State> onMergeOutdated(MergeOutdated command) {
     if (command.incarnation() == tracker.incarnation() && setup.disk().refusal(false) == null) {
       try {
-        tracker.outdated().mergeBatch(command.withoutQuorum(), rangeRequests::repair);
+        tracker.outdated().mergeBatch(command.withoutQuorum(), this::mergeOutdated);
       } catch (StorageException | MalformedException e) {
         reportReadFailure(e);
       }

@@ -236,12 +236,14 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
     List<Holes.Span> lost = summary.status().lost();
     try {
-      boolean mayLack = !lost.isEmpty() && new Holes(lost).contains(RowNames.of(request.key()));
+      boolean mayLack =
+          summary.status().hasOutdatedTable()
+              || !lost.isEmpty() && new Holes(lost).contains(RowNames.of(request.key()));
       if (mayLack
           && request instanceof EventualMessage.Fetch
           && committed(request.key(), running).isEmpty()) {
         return request.refusal(
-            Reason.DAMAGED, "disk corruption may have destroyed this copy of " + request.key());
+            Reason.DAMAGED, "this replica is being repaired, and may lack " + request.key());
       }
       boolean isCaughtUp =
           summary.isCaughtUp()

@@ -164,12 +164,32 @@ class RecoverySupervisorTest {
     assertThat(own.events).containsExactly(hasQuorum ? "merged nothing" : "merged", "accepted 3");
   }
 
-  @Test
-  void acceptedLossDoesNotWaitForOutdatedOwnersThatCountAsCaughtUp() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void acceptedLossCopiesAnOutdatedReplicaThatIsNoRecoveringOwner(boolean isOwner) {
+    if (!isOwner) {
+      own.ownerCount = 1;
+      cluster.node("n2").be(RANGE, RecoveryState.CATCHING_UP);
+    }
     own.be(RANGE, RecoveryState.CATCHING_UP);
     own.replica.collections = 5;
+    cluster.node("n2").replica.join(Key.of("b", "last copy"), Writes.set(9, 1, "v"));
     start().tell(new RecoverySupervisor.AcceptLoss(RANGE));
     passUntil("accepted 3");
+    assertThat(own.replica.contents).hasSize(1);
+  }
+
+  @Test
+  void acceptedLossSetsNoTableAsideWhileAThirdOwnerMayKeepTheMissingRounds() {
+    own.be(RANGE, RecoveryState.CATCHING_UP);
+    cluster.node("n2").be(RANGE, RecoveryState.CATCHING_UP);
+    cluster.node("n2").replica.collections = 5;
+    cluster.node("n3").silent = true;
+    start().tell(new RecoverySupervisor.AcceptLoss(RANGE));
+    expectRetriesWith("n2");
+
+    cluster.node("n3").silent = false;
+    passUntil("orphaned 3 at 5");
   }
 
   @ParameterizedTest

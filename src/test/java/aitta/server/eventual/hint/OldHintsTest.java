@@ -166,6 +166,14 @@ class OldHintsTest {
   }
 
   @Test
+  void oldHintIsNotOutdatedIfItHasARecentVersion() {
+    HintSetup.Outdated outdated = new HintSetup.Outdated(true, () -> 50);
+    var clock = system.pauseFreeClock();
+    assertThat(outdated.includes(new Hint(1, Writes.set(1, 49, "v")), clock)).isTrue();
+    assertThat(outdated.includes(new Hint(1, Writes.set(1, 50, "v")), clock)).isFalse();
+  }
+
+  @Test
   void fullHintStoreCountsTheHintsThatItRefuses() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets, 1000);
     HintsUnderTest.get(hints.store(HELD, Writes.set(1, 1, "x".repeat(1000)), TARGET));

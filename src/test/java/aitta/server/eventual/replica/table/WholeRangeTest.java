@@ -289,7 +289,7 @@ class WholeRangeTest extends ReplicaFixture {
     Siblings deleted = old.write(old.context(), tombstone);
     requireRefused(apply(1, List.of(new DeadKey(KEY, deleted.digest()))), Reason.OTHER_COLLECTIONS);
     awaitOtherIncarnation(incarnation);
-    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().collections()).isEqualTo(1);
     assertThat(replica.discarded).isEmpty();
@@ -335,7 +335,7 @@ class WholeRangeTest extends ReplicaFixture {
     // Ignore the response, which is a refusal if the replica is replaced first.
     get(replica.ask(new RangeMessage.Compare(1, RANGE, statusWithCollections(7), 0)));
     awaitOtherIncarnation(incarnation);
-    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(replica.replica().status().collections()).isEqualTo(7);
   }
 
@@ -347,7 +347,7 @@ class WholeRangeTest extends ReplicaFixture {
     long incarnation = replica.replica().status().incarnation();
     compare(statusWithCollections(2), 0);
     awaitOtherIncarnation(incarnation);
-    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(replica.replica().status().collections()).isEqualTo(2);
   }
 
@@ -435,6 +435,7 @@ class WholeRangeTest extends ReplicaFixture {
         old.write(old.context(), Version.tombstone(new Dot(PEER, 2), 2 << 16, false));
     get(replica.store(OTHER, deleted));
     assertThat(replica.replica().statistics().keys()).isLessThan(2);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
 
     mergeOutdated(Holes.ALL.without(Holes.Span.of(RowNames.of(KEY))));
 
