@@ -147,7 +147,7 @@ public final class LongRun {
         Simulation.Result result = Simulation.run(world, schedule.plan(), bug);
         audit = result.audit();
         report(schedule, result);
-      } catch (RuntimeException | AssertionError e) {
+      } catch (RuntimeException | Error e) {
         System.out.println(schedule + " threw " + e);
         e.printStackTrace();
         world.close(); // The failed run may have left actors or timers behind.
