@@ -54,7 +54,9 @@ public final class EventSourcedTable<S> {
   private final TableId id;
   private final RowStore store;
   private final Function<S, byte[]> encode;
-  private List<RowChange> staged = new ArrayList<>();
+  // The list is reused. A discarded one in the old generation would keep its values from being
+  // collected young, so that large writes would cause full garbage collections.
+  private final List<RowChange> staged = new ArrayList<>();
   private long committedSeqNr;
   private long handledSeqNr;
   private long gapEnd; // The last event of the first gap that the replay has passed, or 0.
@@ -210,15 +212,15 @@ public final class EventSourcedTable<S> {
    *     stay staged, and the call can be repeated
    */
   public void commit(S state) {
-    store.apply(id, handledSeqNr, staged, encode.apply(state));
-    staged = new ArrayList<>();
+    store.apply(id, handledSeqNr, List.copyOf(staged), encode.apply(state));
+    staged.clear();
     committedSeqNr = handledSeqNr;
   }
 
   /** Writes the staged rows and the state outside of any event, while no actor uses the table. */
   public void repair(long seqNr, S state) {
-    store.repair(id, new TableMark(seqNr, encode.apply(state)), staged);
-    staged = new ArrayList<>();
+    store.repair(id, new TableMark(seqNr, encode.apply(state)), List.copyOf(staged));
+    staged.clear();
   }
 
   /**
@@ -241,7 +243,7 @@ public final class EventSourcedTable<S> {
 
   /** Discards the staged rows and prepares for another replay, when the actor restarts. */
   public void reset() {
-    staged = new ArrayList<>();
+    staged.clear();
     committedSeqNr = 0;
     handledSeqNr = 0;
     gapEnd = 0;
