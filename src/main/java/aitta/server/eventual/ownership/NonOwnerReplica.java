@@ -66,7 +66,7 @@ final class NonOwnerReplica {
   // The time at which a quorum of owners first had all of this replica's data.
   private long quorumMillis;
   private boolean placed = true;
-  private boolean tooOld;
+  private final Set<NodeId> tooOldFor = new HashSet<>();
 
   /**
    * Starts to track a replica.
@@ -200,11 +200,13 @@ final class NonOwnerReplica {
   }
 
   /**
-   * Records that this replica has missed rounds of tombstone garbage collection. A former owner's
-   * replica can then be dropped, because merging its data could resurrect deleted keys.
+   * Records that this replica has missed rounds of tombstone garbage collection that an intact
+   * owner has applied, so that merging its data could resurrect deleted keys. A former owner's
+   * replica can be dropped once such owners are a quorum, because together they have every
+   * acknowledged write.
    */
-  void tooOld() {
-    tooOld |= !pending;
+  void tooOldFor(NodeId owner) {
+    tooOldFor.add(owner);
   }
 
   /**
@@ -237,7 +239,8 @@ final class NonOwnerReplica {
     long retentionMillis = placed ? UNWANTED_MILLIS : UNPLACED_MILLIS;
     return pending
         ? nowMillis - wantedMillis > retentionMillis
-        : tooOld || isHandedOff(nowMillis, reachable);
+        : isQuorum(replicaSet.owners().stream().filter(tooOldFor::contains).count())
+            || isHandedOff(nowMillis, reachable);
   }
 
   private boolean isHandedOff(long nowMillis, Predicate<NodeId> reachable) {

@@ -340,7 +340,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       return this;
     }
     if (ended.end() instanceof ExchangeStep.OldReplica old && old.side() == ExchangeSide.OWN) {
-      nonOwner.tooOld();
+      nonOwner.tooOldFor(ended.task().peer());
     }
 
     ExchangeStep.Completed whole = ended.end() instanceof ExchangeStep.Completed done ? done : null;

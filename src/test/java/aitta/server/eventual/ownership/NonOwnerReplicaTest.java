@@ -226,10 +226,13 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void formerOwnerDropsAReplicaThatMissedTombstoneGarbageCollection() {
-    retiring.tooOld();
+  void formerOwnerDropsAReplicaThatMissedACollectionOnlyIfAQuorumIsIntact() {
+    retiring.tooOldFor(A);
+    retiring.tooOldFor(A);
+    assertThat(retiring.canBeDropped(1, ALL)).as("B and C may have lost their disks").isFalse();
+    retiring.tooOldFor(B);
     assertThat(retiring.canBeDropped(1, ALL)).isTrue();
-    pending.tooOld();
+    OWNERS.owners().forEach(pending::tooOldFor);
     assertThat(pending.canBeDropped(1, ALL)).as("a pending replica is rebuilt instead").isFalse();
   }
 
