@@ -86,7 +86,6 @@ class GrowingFormatsTest {
               "server.store.backup.continuous.IncrementReader",
               "has a checksum: IncrementFilesTest"),
           Map.entry("server.store.backup.StoppedNode", "reads only its own temporary rows"),
-          Map.entry("core.strong.SavedObjects", "reads the beginning: a change"),
           Map.entry(
               "server.eventual.replica.table.EventualListing", "reads a time in a row's name"),
           Map.entry("server.eventual.hint.HintStoreSerializer", "HintFormatTest"),
