@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
@@ -271,11 +272,19 @@ final class SimulatedBackup implements AutoCloseable {
 
   private void check(Key key, Siblings restored) {
     Siblings held = cluster.ownersOf(key).get(0).process().state().held(key);
+    // A restore need not have a version that another of the owners' versions has replaced. The
+    // ledger checks whether the owners may still have it.
+    Set<Dot> dots = held.versions().stream().map(Version::dot).collect(Collectors.toSet());
+    Set<Dot> replaced = cluster.ledger().historyOf(key, dots);
+    List<Version> expected =
+        held.versions().stream()
+            .filter(one -> restored.has(one.dot()) || !replaced.contains(one.dot()))
+            .toList();
     cluster
         .audit()
         .require(
             Check.BACKUP_RESTORES,
-            live(key, restored).equals(live(key, held))
+            live(key, restored.versions()).equals(live(key, expected))
                 || cluster
                     .audit()
                     .exempts(
@@ -315,9 +324,10 @@ final class SimulatedBackup implements AutoCloseable {
    * approved for garbage collection are omitted, because an owner keeps such a tombstone if a
    * concurrent write arrived first.
    */
-  private List<Version> live(Key key, Siblings held) {
-    return held.versions().stream()
-        .filter(one -> held.hasLive(0))
+  private List<Version> live(Key key, List<Version> versions) {
+    boolean hasLive = versions.stream().anyMatch(one -> one.isLive(0));
+    return versions.stream()
+        .filter(one -> hasLive)
         .filter(one -> !one.deleted() || !cluster.ledger().wasCollected(key, one.dot()))
         .toList();
   }
