@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
@@ -221,6 +222,11 @@ final class OpenDisk implements RowStore {
             events.deletedTo++;
           }
         });
+  }
+
+  @Override
+  public DiskSpace diskSpace() {
+    return new DiskSpace(Long.MAX_VALUE, Long.MAX_VALUE, 0);
   }
 
   private static boolean isIn(SimulatedDisk.Table table, SimulatedDisk.Events events) {

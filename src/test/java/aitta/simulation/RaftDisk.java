@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
@@ -66,6 +67,11 @@ final class RaftDisk implements RowStore {
   @Override
   public void flush() {
     disk.flush();
+  }
+
+  @Override
+  public DiskSpace diskSpace() {
+    return disk.diskSpace();
   }
 
   @Override

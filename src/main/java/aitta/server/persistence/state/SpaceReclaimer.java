@@ -298,7 +298,8 @@ public final class SpaceReclaimer {
     if (!isWorthRelocating(2 * blobGarbageBytes())) {
       return; // The remaining files are mostly live.
     }
-    long room = Math.min(spareBytes(), Math.max(STEP_BYTES, compactor.sortedBytes()));
+    long room =
+        Math.min(store.diskSpace().spareBytes(), Math.max(STEP_BYTES, compactor.sortedBytes()));
     long upTo = lastFileWithin(left, room);
     for (Span span : compactor.files().spans(file -> true, STEP_BYTES)) {
       steps.add(() -> relocate(upTo, span));
@@ -328,11 +329,6 @@ public final class SpaceReclaimer {
     }
   }
 
-  /** Returns the free space that copies of blobs may take. */
-  private long spareBytes() {
-    return store.diskSpace().usableBytes() / 4;
-  }
-
   /**
    * Lets RocksDB's own compactions copy blobs in proportion to the excess garbage, and as far as
    * the disk has room. With large values, the SST files are so small that each compaction covers
@@ -342,7 +338,8 @@ public final class SpaceReclaimer {
   private void limitOrdinaryRelocation() {
     double blobBytes = compactor.blobBytes() + 1.0;
     double excess = netGarbageBytes() / blobBytes - TOLERATED_BLOB_GARBAGE;
-    double share = Math.min(MAX_RELOCATED_SHARE, Math.min(excess, spareBytes() / blobBytes));
+    double share =
+        Math.min(MAX_RELOCATED_SHARE, Math.min(excess, store.diskSpace().spareBytes() / blobBytes));
     // A power of two changes seldom. Each change makes RocksDB write a file.
     compactor.relocateOldestBlobs(share > 0 ? Math.scalb(1.0, Math.getExponent(share)) : 0);
   }

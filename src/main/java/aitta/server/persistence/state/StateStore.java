@@ -388,6 +388,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /** Returns the free space on the store's disk. The call takes a few microseconds. */
+  @Override
   public DiskSpace diskSpace() {
     return StoreDirectory.space(directory, settings.reserveBytes());
   }

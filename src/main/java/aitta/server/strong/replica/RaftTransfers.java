@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.server.support.memory.Account;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The memory and the links that the Raft replicas of a node share while replicas catch up. This
@@ -18,6 +19,7 @@ public final class RaftTransfers {
   private final int minBatchBytes;
   private final int maxBatchBytes;
   private final TransferSlots snapshots = new TransferSlots(AT_ONCE);
+  private final AtomicLong stagedBytes = new AtomicLong();
   private final Map<NodeId, BatchSize> chunkSizes = new ConcurrentHashMap<>();
   private final Map<NodeId, TransferSlots> appends = new ConcurrentHashMap<>();
   private final Map<NodeId, BatchSize> appendSizes = new ConcurrentHashMap<>();
@@ -56,6 +58,11 @@ public final class RaftTransfers {
   /** Returns the slots for the snapshots that this node receives. */
   TransferSlots snapshots() {
     return snapshots;
+  }
+
+  /** Changes the total size of the snapshots that this node receives, and returns the new total. */
+  long addStagedBytes(long change) {
+    return stagedBytes.addAndGet(change);
   }
 
   BatchSize chunksFrom(NodeId leader) {

@@ -8,6 +8,7 @@ import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
+import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.Holes.Span;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
@@ -18,17 +19,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fetches a snapshot of the leader's objects into a {@link StagedSnapshot}, and then supplies its
  * chunks to be installed. An installation needs no other node and continues after a restart, so the
- * replica always has either its old state or the new one. Ongaro, section 5.1. Confined to the
- * replica's actor.
+ * replica has either its old state or the new one, unless a stored chunk is damaged. Ongaro,
+ * section 5.1. Confined to the replica's actor.
  *
  * <p>A chunk may take any time. A request is repeated with the same id, so a late chunk is as good
  * as a prompt one, and the leader sends no second copy while the first is on its way.
  */
 final class SnapshotReceiver {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
+
   /** The time after which a request is repeated. It doubles while the leader does not respond. */
   static final int REPEAT_MILLIS = 3_000;
 
@@ -39,6 +44,9 @@ final class SnapshotReceiver {
 
   /** The time between a refusal and the next attempt. */
   private static final int RESTART_MILLIS = 1_000;
+
+  /** The pause after a snapshot did not fit. It lets the leader release that snapshot. */
+  private static final long NO_SPACE_MILLIS = 2 * SnapshotSender.IDLE_MILLIS;
 
   /** A chunk that waits to be installed, and the row at which it starts. */
   record ReceivedChunk(byte[] from, SnapshotChunk rows) {
@@ -55,7 +63,7 @@ final class SnapshotReceiver {
     /** The next chunk is requested as soon as there is a slot. */
     READY,
     REQUESTED,
-    /** The leader has refused, and the transfer starts over when the timer fires. */
+    /** Either node has refused, and the transfer starts over when the timer fires. */
     REFUSED
   }
 
@@ -74,6 +82,7 @@ final class SnapshotReceiver {
   private byte[] from = new byte[0]; // the row at which the next chunk starts
   private long requestId; // of the request for that chunk, or 0
   private long requestedNanos;
+  private long stagedBytes;
   private int silentRequests;
   private Runnable keepAlive = () -> {};
 
@@ -161,8 +170,8 @@ final class SnapshotReceiver {
   }
 
   /**
-   * Handles a response to a chunk request. After a refusal, or a chunk of a different snapshot, the
-   * transfer starts over.
+   * Handles a response to a chunk request. After a refusal, a chunk of a different snapshot, or a
+   * chunk that does not fit on the disk, the transfer starts over.
    *
    * @return the first chunk to install if this response has completed the snapshot, or null
    */
@@ -182,6 +191,10 @@ final class SnapshotReceiver {
       if (at == null || at.equals(rows.at())) {
         long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - requestedNanos);
         transfers.chunksFrom(source).completed(page.part().length, millis);
+        if (!claimSpace(page.part().length)) {
+          startOver(source, NO_SPACE_MILLIS);
+          return null;
+        }
         staged.put(from, page.part());
         at = rows.at();
         from = rows.next();
@@ -199,11 +212,39 @@ final class SnapshotReceiver {
         return part;
       }
     }
+    startOver(source, RESTART_MILLIS);
+    return null;
+  }
+
+  /**
+   * Counts a chunk, and returns whether the disk has room for the installation, which writes all
+   * chunks a second time. Only a small snapshot may use the reserve: after a bulk delete, it is the
+   * only way for this replica to free space.
+   */
+  private boolean claimSpace(int bytes) {
+    stagedBytes += bytes;
+    long ofAllRanges = transfers.addStagedBytes(bytes);
+    DiskSpace disk = staged.rows().store().diskSpace();
+    if (ofAllRanges <= disk.usableBytes() - disk.reserveBytes()
+        || stagedBytes <= disk.spareBytes()) {
+      return true;
+    }
+    LOG.warn(
+        "range {}: the disk has no room to install a snapshot of at least {} bytes ({} bytes are free,"
+            + " and the reserve is {}); retrying in {} s. Add disk space or delete data",
+        staged.rows().table().range(),
+        stagedBytes,
+        disk.usableBytes(),
+        disk.reserveBytes(),
+        NO_SPACE_MILLIS / 1000);
+    return false;
+  }
+
+  private void startOver(NodeId source, long afterMillis) {
     end();
     leader = source;
     phase = Phase.REFUSED;
-    startTimer.accept(RESTART_MILLIS);
-    return null;
+    startTimer.accept(afterMillis);
   }
 
   /** The slots and the size of chunks bound this memory, so a chunk is never refused. */
@@ -254,6 +295,8 @@ final class SnapshotReceiver {
   /** Stops all work, but keeps the chunks for {@link #recover}. */
   void close() {
     closeRequest();
+    transfers.addStagedBytes(-stagedBytes);
+    stagedBytes = 0;
     slot.release();
     part = null;
     permit.shrinkTo(0);

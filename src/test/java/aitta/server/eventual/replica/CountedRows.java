@@ -1,6 +1,7 @@
 package aitta.server.eventual.replica;
 
 import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
@@ -109,6 +110,11 @@ public final class CountedRows implements RowStore {
   @Override
   public void flush() {
     inner.flush();
+  }
+
+  @Override
+  public DiskSpace diskSpace() {
+    return inner.diskSpace();
   }
 
   @Override

@@ -13,13 +13,16 @@ import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.cluster.peer.message.StrongMessage.FetchObjects;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SnapshotReceiverTest {
   private static final NodeId LEADER = new NodeId("leader");
   private static final Position AT = new Position(1, 1, 7);
+  private static final long RESERVE = 1_000;
 
   private final List<FetchObjects> requests = new ArrayList<>();
   private final Account memory = new Account("storing", 1 << 20);
@@ -51,6 +55,8 @@ class SnapshotReceiverTest {
           DirectRef::of);
   @TempDir private Path directory;
   private StateStore store;
+  private long freeBytes = 2 * RESERVE;
+  private long timerMillis;
   private List<SnapshotReceiver> ranges;
   private SnapshotReceiver first;
 
@@ -77,13 +83,22 @@ class SnapshotReceiverTest {
   }
 
   private SnapshotReceiver receiver(int range) {
+    RowStore rows =
+        (RowStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {RowStore.class},
+                (proxy, method, arguments) ->
+                    method.getName().equals("diskSpace")
+                        ? new DiskSpace(freeBytes, 10 * RESERVE, RESERVE)
+                        : method.invoke(store, arguments));
     return new SnapshotReceiver(
-        new StagedSnapshot(new LogRepair(TableId.log(range), store)),
+        new StagedSnapshot(new LogRepair(TableId.log(range), rows)),
         peers,
         clock,
         transfers,
         DirectRef.of(resume -> ranges.get(range).resume()),
-        millis -> {});
+        millis -> timerMillis = millis);
   }
 
   private static StrongMessage.ObjectsPage chunk(FetchObjects request, Position at, byte... next) {
@@ -124,6 +139,52 @@ class SnapshotReceiverTest {
         .as("two chunks, and an empty request that keeps the leader's transfer open")
         .extracting(FetchObjects::from)
         .containsExactly(new byte[0], row(2), SnapshotChunk.END);
+  }
+
+  /** Delivers a whole snapshot, whose chunks have slightly more than 100 bytes each. */
+  private void deliver(SnapshotReceiver receiver, int chunks) {
+    for (int next = 1; next <= chunks; next++) {
+      receiver.take(chunk(lastRequest(), AT, next < chunks ? row(next) : new byte[0]));
+    }
+  }
+
+  @Test
+  void fullDiskDropsALargeSnapshotAndLaterAcceptsASmallOne() {
+    freeBytes = RESERVE - 1;
+    first.begin(LEADER);
+    deliver(first, 6);
+    assertThat(first.part()).isNull();
+    assertThat(hasRows()).isFalse();
+    assertThat(timerMillis).isGreaterThan(SnapshotSender.IDLE_MILLIS);
+
+    requests.clear();
+    first.begin(LEADER);
+    first.resume();
+    assertThat(requests).isEmpty();
+
+    first.onTimeout();
+    assertThat(lastRequest().from()).isEmpty();
+    deliver(first, 1);
+    assertThat(first.part()).isNotNull();
+  }
+
+  @Test
+  void largeSnapshotsShareTheSpaceAboveTheReserve() {
+    first.begin(LEADER);
+    deliver(first, 6);
+    assertThat(first.part()).isNotNull();
+
+    SnapshotReceiver second = ranges.get(1);
+    second.begin(LEADER);
+    deliver(second, 6);
+    assertThat(second.part()).isNull();
+    ranges.get(2).begin(LEADER);
+    assertThat(lastRequest().range()).as("the range that gets the free slot").isEqualTo(2);
+
+    first.end();
+    second.onTimeout();
+    deliver(second, 6);
+    assertThat(second.part()).isNotNull();
   }
 
   @Test

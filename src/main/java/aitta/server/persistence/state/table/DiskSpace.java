@@ -13,4 +13,9 @@ public record DiskSpace(long usableBytes, long totalBytes, long reserveBytes) {
   public boolean full() {
     return usableBytes < reserveBytes;
   }
+
+  /** Returns the space that a copy may take even on a full disk, because it replaces older data. */
+  public long spareBytes() {
+    return usableBytes / 4;
+  }
 }

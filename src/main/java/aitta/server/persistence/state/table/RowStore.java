@@ -39,6 +39,8 @@ public interface RowStore extends TableRows {
   /** Blocks until all row changes that were applied before this call are on disk. */
   void flush();
 
+  DiskSpace diskSpace();
+
   void drop(TableId table);
 
   /**
