@@ -391,8 +391,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Tests run in three JVMs, because many of them mostly wait and none share files or ports. -->
-          <forkCount>3</forkCount>
+          <!-- Tests run in two JVMs, because many of them mostly wait and none share files or ports. -->
+          <forkCount>2</forkCount>
           <argLine>${jvm.opens} ${test.jvm} ${tests.no-aws} -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
           <environmentVariables>
