@@ -168,6 +168,9 @@ public final class DataPlane implements Part {
     // Send the first status report now, so that peers learn that this node has restarted before
     // they receive a request from it.
     report(context);
+    // Move the objects of the startup to the old generation while no client waits. Otherwise the
+    // first collection under load copies them, and on shared cores its pause makes requests expire.
+    System.gc();
     return storage
         .whenReady(system, context, started.replay::isDone)
         .thenApply(
