@@ -13,6 +13,7 @@ import aitta.client.transport.HttpCall;
 import aitta.client.transport.HttpCall.RetrySafety;
 import aitta.client.transport.HttpReply;
 import aitta.client.transport.TargetBuilder;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Buckets {
   private static final int PAGE_SIZE = 1000;
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
 
   private final Dispatcher dispatcher;
 
@@ -100,11 +102,18 @@ public final class Buckets {
   /**
    * Changes some properties of a bucket and returns all of its properties. Every reachable node
    * applies the change within 5 s.
+   *
+   * <p>A change of {@code consistency} or {@code together} waits until the bucket's ranges have
+   * leaders. It may take 30 s, even if the client's deadline is shorter.
    */
   public BucketDocument change(String bucket, BucketChange change) {
+    boolean mayElect =
+        change.properties().containsKey(BucketProperty.CONSISTENCY.label())
+            || change.properties().containsKey(BucketProperty.TOGETHER.label());
     return document(
         HttpCall.change("PUT", TargetBuilder.bucket(bucket).toString(), RetrySafety.HARMLESS)
             .withDefaultTimeout(Cluster.CHANGE_TIMEOUT)
+            .withExplicitTimeout(mayElect ? ELECTION_TIMEOUT : null)
             .withJson(change.properties()));
   }
 

@@ -67,7 +67,7 @@ function createStrong(bucket) {
     method: 'PUT',
     headers: { 'Content-Type': 'application/json' },
     body: JSON.stringify({ consistency: 'strong' }),
-    wait: 15_000, // The node takes up to 10 s to apply the change on all other nodes.
+    wait: 35_000, // The node takes up to 30 s to apply the change and to elect leaders.
   });
 }
 

@@ -333,6 +333,19 @@ class AittaClientTest {
   }
 
   @Test
+  void creationOfAStrongBucketMayOutlastTheClientDeadline() {
+    node =
+        new ScriptedNode(
+            received ->
+                nanos.getAndAdd(Duration.ofSeconds(1).toNanos()) == 0
+                    ? NO_QUORUM
+                    : ScriptedResponse.of(200).body("{\"consistency\":\"strong\"}"));
+    client = plain().node(node.url()).clock(nanos::get).deadline(Duration.ofMillis(1)).build();
+    assertThat(client.buckets().createStrong("b").properties())
+        .containsEntry("consistency", "strong");
+  }
+
+  @Test
   void evenTheShortestDeadlineAllowsOneAttempt() {
     node = ScriptedNode.answering(NO_QUORUM);
     client = plain().node(node.url()).deadline(Duration.ofNanos(1)).build();

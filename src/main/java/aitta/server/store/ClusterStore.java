@@ -59,8 +59,8 @@ public final class ClusterStore implements Store {
    */
   private record Codecs(ContextTokens tokens, FeedCursors cursors) {}
 
-  /** Shorter than the 10 s for which a client waits for a change of properties. */
-  private static final Duration ELECT_WITHIN = Duration.ofSeconds(9);
+  /** Shorter than the 30 s for which a client waits for a change of consistency. */
+  private static final Duration ELECT_WITHIN = Duration.ofSeconds(28);
 
   private final NodeContext node;
   private final Supplier<@Nullable Services> services;

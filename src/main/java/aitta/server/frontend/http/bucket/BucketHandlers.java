@@ -30,8 +30,10 @@ public record BucketHandlers(
    */
   private static final int MAX_BODY = 64 * 1024;
 
-  /** Time limit for a change to become durable in the cluster. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  /**
+   * Time limit for a change to become durable, and for a new strong bucket to elect its leaders.
+   */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Responds with the bucket's properties as JSON. */
   public CompletionStage<HttpResponse> read(ApiCall call, String bucket) throws Refusal {
