@@ -72,7 +72,7 @@ class SlowDiskTest extends SimulationTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {800, FAULT_MILLIS})
+  @ValueSource(longs = {550, 800, FAULT_MILLIS})
   void ownerWithASlowDiskDelaysNoWriteAndLeadsAgainOnceItRecovers(long fsyncMillis) {
     first.process().slowDownDisk(fsyncMillis, FAULT_MILLIS);
     assertThat(write(first, STRONG)).as("committed by the followers").isTrue();

@@ -71,6 +71,7 @@ public final class DiskWatch {
   private long now;
   private long probedAt;
   private int lag;
+  private int allowance; // the rounds that are deducted when the current probe finishes
   private int rotation; // selects other witnesses after an unfinished round
 
   /** Registers the handlers for other nodes' requests. {@code onChange} must not block. */
@@ -96,7 +97,9 @@ public final class DiskWatch {
       }
     }
     if (own.isDone()) {
-      lag = Math.max(0, lag - ALLOWED_ROUNDS);
+      lag = Math.max(0, lag - allowance);
+      // Without a lag, the probe gets its allowance as a head start, which spares the peers' disks.
+      allowance = lag > 0 ? ALLOWED_ROUNDS : 0;
       own = disk.probe(lag > 0);
       probedAt = now;
     }
