@@ -28,7 +28,7 @@ measure() {
   rm -f $work/*.times
   for bucket in $3; do
     for node in $4; do
-      timeout "$2" curl -s -X PUT -d value -w '%{stderr}%{http_code} %{time_total}\n' \
+      timeout "$2" curl -s --max-time 3 -X PUT -d value -w '%{stderr}%{http_code} %{time_total}\n' \
         "$(url "$node")/v1/buckets/$bucket/keys/$SECONDS-$node-[1-1000000]" >> $work/responses 2> "$work/$bucket-$node.times" &
       writers+=($!)
     done

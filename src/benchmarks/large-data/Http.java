@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 
 /** The response to one HTTP request. The JDK's blocking client is used because it needs little CPU time. */
 record Http(int status, String location, byte[] body) {
-  private static final int TIMEOUT_MILLIS = 20_000;
+  private static final int TIMEOUT_MILLIS = 35_000;
 
   static Http get(String url) throws IOException {
     return send("GET", url, null, null);
