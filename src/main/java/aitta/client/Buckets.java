@@ -101,19 +101,13 @@ public final class Buckets {
 
   /**
    * Changes some properties of a bucket and returns all of its properties. Every reachable node
-   * applies the change within 5 s.
-   *
-   * <p>A change of {@code consistency} or {@code together} waits until the bucket's ranges have
-   * leaders. It may take 30 s, even if the client's deadline is shorter.
+   * applies the change within 5 s. A change that creates a strong bucket also waits for its
+   * leaders, so the default deadline of this call is 30 s.
    */
   public BucketDocument change(String bucket, BucketChange change) {
-    boolean mayElect =
-        change.properties().containsKey(BucketProperty.CONSISTENCY.label())
-            || change.properties().containsKey(BucketProperty.TOGETHER.label());
     return document(
         HttpCall.change("PUT", TargetBuilder.bucket(bucket).toString(), RetrySafety.HARMLESS)
-            .withDefaultTimeout(Cluster.CHANGE_TIMEOUT)
-            .withExplicitTimeout(mayElect ? ELECTION_TIMEOUT : null)
+            .withDefaultTimeout(ELECTION_TIMEOUT)
             .withJson(change.properties()));
   }
 

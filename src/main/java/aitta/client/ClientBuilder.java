@@ -25,7 +25,7 @@ public final class ClientBuilder {
   private @Nullable String region;
   private boolean followsRing = true;
   private Duration ringInterval = Duration.ofSeconds(10);
-  private Duration deadline = Duration.ofSeconds(10);
+  private @Nullable Duration deadline;
   private Duration connectTimeout = Duration.ofSeconds(2);
   private Duration networkAllowance = Duration.ofSeconds(3);
   private LongSupplier nanos = System::nanoTime;
@@ -115,8 +115,9 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the time limit of each call, including all retries (default: 10 s). If a call's own {@code
-   * timeout} option is longer, the limit is extended to allow one full attempt.
+   * Sets the time limit of each call, including all retries (default: 10 s, and 30 s for {@link
+   * Buckets#change}). If a call's own {@code timeout} option is longer, the limit is extended to
+   * allow one full attempt.
    */
   public ClientBuilder deadline(Duration limit) {
     deadline = limit;

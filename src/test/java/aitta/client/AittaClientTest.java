@@ -333,16 +333,26 @@ class AittaClientTest {
   }
 
   @Test
-  void creationOfAStrongBucketMayOutlastTheClientDeadline() {
+  void creationOfAStrongBucketOutlastsOnlyTheDefaultDeadline() {
     node =
         new ScriptedNode(
             received ->
-                nanos.getAndAdd(Duration.ofSeconds(1).toNanos()) == 0
+                nanos.getAndAdd(Duration.ofSeconds(10).toNanos()) == 0
                     ? NO_QUORUM
                     : ScriptedResponse.of(200).body("{\"consistency\":\"strong\"}"));
-    client = plain().node(node.url()).clock(nanos::get).deadline(Duration.ofMillis(1)).build();
-    assertThat(client.buckets().createStrong("b").properties())
-        .containsEntry("consistency", "strong");
+    ClientBuilder builder =
+        AittaClient.builder()
+            .followRing(false)
+            .connectTimeout(TestLimits.WAIT)
+            .node(node.url())
+            .clock(nanos::get);
+    try (AittaClient byDefault = builder.build()) {
+      assertThat(byDefault.buckets().createStrong("b").properties())
+          .containsEntry("consistency", "strong");
+    }
+    nanos.set(0);
+    client = builder.deadline(Duration.ofSeconds(10)).build();
+    assertThatThrownBy(() -> client.buckets().createStrong("b")).isInstanceOf(AittaException.class);
   }
 
   @Test

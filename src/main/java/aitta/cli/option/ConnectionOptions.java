@@ -25,11 +25,10 @@ public final class ConnectionOptions {
   @Option(
       names = "--deadline",
       paramLabel = "TIME",
-      defaultValue = "10s",
       description =
           "Total time allowed for a request and its retries, such as 500ms or 1m (default:"
-              + " ${DEFAULT-VALUE}).")
-  private Duration deadline;
+              + " 10s, and 30s to change a bucket).")
+  private @Nullable Duration deadline;
 
   @Option(
       names = "--network-allowance",
@@ -47,9 +46,12 @@ public final class ConnectionOptions {
    */
   public AittaClient open(boolean followsRing) {
     ClientBuilder builder =
-        AittaClient.builder().token(credentials.token()).deadline(deadline).followRing(followsRing);
+        AittaClient.builder().token(credentials.token()).followRing(followsRing);
     urls.forEach(url -> builder.node(url.strip()));
     builder.trust(credentials.authorities());
+    if (deadline != null) {
+      builder.deadline(deadline);
+    }
     if (networkAllowance != null) {
       builder.networkAllowance(networkAllowance).connectTimeout(networkAllowance);
     }

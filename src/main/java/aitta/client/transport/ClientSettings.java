@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the URLs of the seed nodes, without a trailing slash
  * @param followsRing whether to discover the ring and send each request to an owner of its key
  * @param ringInterval how often to refresh the ring while the client is in use
- * @param deadline the time limit of each call, including retries
+ * @param deadline the time limit of each call, including retries, or null for the default
  * @param networkAllowance the time that is added to the timeout of each attempt
  * @param region the preferred region, or null for that of the first seed node that responds
  * @param nanos the monotonic clock that measures deadlines and the idle time of change feeds
@@ -22,7 +22,7 @@ public record ClientSettings(
     List<URI> nodes,
     boolean followsRing,
     Duration ringInterval,
-    Duration deadline,
+    @Nullable Duration deadline,
     Duration networkAllowance,
     @Nullable String region,
     LongSupplier nanos) {
@@ -31,7 +31,7 @@ public record ClientSettings(
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException("a client needs the address of at least one node");
     }
-    if (deadline.isNegative() || deadline.isZero()) {
+    if (deadline != null && (deadline.isNegative() || deadline.isZero())) {
       throw new IllegalArgumentException("the deadline must be positive, but is " + deadline);
     }
     if (networkAllowance.isNegative()) {

@@ -4,6 +4,7 @@ import aitta.client.error.AittaException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -12,6 +13,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * This class is thread-safe.
  */
 public final class Dispatcher {
+  private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(10);
+
   private final HttpTransport transport;
   private final TopologyRefresher ring;
   private final NodeHealth health = new NodeHealth();
@@ -29,13 +32,15 @@ public final class Dispatcher {
   }
 
   /**
-   * Sends a call with the client's deadline.
+   * Sends a call with the client's deadline. The default deadline is at least the call's timeout.
    *
    * @return a future of the response if its status is below 400 or is 404; otherwise the future
    *     fails with an {@link AittaException}
    */
   public CompletableFuture<HttpReply> send(HttpCall call) {
-    return send(call, settings.deadline());
+    boolean needsLonger =
+        settings.deadline() == null && call.timeout().compareTo(DEFAULT_DEADLINE) > 0;
+    return send(call, needsLonger ? call.timeout() : deadline());
   }
 
   /** Sends a call with a custom deadline, such as the time that remains for retrying a batch. */
@@ -49,7 +54,7 @@ public final class Dispatcher {
   }
 
   public Duration deadline() {
-    return settings.deadline();
+    return Objects.requireNonNullElse(settings.deadline(), DEFAULT_DEADLINE);
   }
 
   /** Reads the clock of {@link ClientSettings#nanos}. */

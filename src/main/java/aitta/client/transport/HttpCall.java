@@ -88,7 +88,7 @@ public record HttpCall(
         : new HttpCall(method, target, headers, body, key, firstOwner, repeat, limit, true);
   }
 
-  /** Sets a longer default timeout for a slow operation. The client's deadline still applies. */
+  /** Sets a longer default timeout for a slow operation. A configured deadline still applies. */
   public HttpCall withDefaultTimeout(Duration limit) {
     return new HttpCall(method, target, headers, body, key, firstOwner, repeat, limit, false);
   }
