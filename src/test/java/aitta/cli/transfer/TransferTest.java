@@ -320,17 +320,18 @@ class TransferTest {
     Path file = folder.resolve("file");
     Path checkpointFile = Transfers.checkpointPath(file);
     export("from", format).to(file, checkpointFile, false);
+    // The next three batches outlive the failure, so they must not include the key with siblings.
     cluster.intercept(
         request ->
-            request.method().equals("PUT") && request.target().contains("key-1100")
+            request.method().equals("PUT") && request.target().contains("key-0900")
                 ? ScriptedResponse.problem(413, "value-too-large")
                 : null);
     assertThatThrownBy(
             () -> importing("to", format, false).from(file, NOTHING, checkpointFile, false))
         .isInstanceOf(TransferException.class)
-        .hasMessageContaining("key key-1100");
+        .hasMessageContaining("key key-0900");
     long done = Checkpoint.read(checkpointFile).items();
-    assertThat(done).isBetween(200L, 1100L);
+    assertThat(done).isBetween(200L, 900L);
     cluster.intercept(request -> null);
     int before = cluster.requests("POST").size();
     Import again = importing("to", format, false);
