@@ -20,8 +20,8 @@ class EncryptedLoadTest {
   private LoadPlan plan(FakeStore store, Path authorities, int valueBytes) {
     return TestPlans.of(
         store.url(),
-        "--keys 4 --value-size %d --operations %d --ca %s"
-            .formatted(valueBytes, OPERATIONS, authorities));
+        "--keys 4 --value-size %d --operations %d".formatted(valueBytes, OPERATIONS),
+        "--ca=" + authorities);
   }
 
   @Test
