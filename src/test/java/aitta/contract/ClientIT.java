@@ -10,7 +10,6 @@ import aitta.api.ClusterReport;
 import aitta.api.ProblemType;
 import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
-import aitta.client.BatchOptions;
 import aitta.client.BatchResult;
 import aitta.client.BucketChange;
 import aitta.client.Examples;
@@ -227,9 +226,9 @@ class ClientIT {
     for (int i = 0; i < 1100; i++) {
       increments.add(BatchOperation.add(scores.inRanking("player " + i), i));
     }
-    assertThat(client.batch(increments.subList(0, 1000)))
+    assertThat(client.batch(increments.subList(0, 1000), TestClients.BATCH))
         .noneMatch(BatchResult.Failed.class::isInstance);
-    assertThat(client.batch(increments.subList(1000, 1100)))
+    assertThat(client.batch(increments.subList(1000, 1100), TestClients.BATCH))
         .noneMatch(BatchResult.Failed.class::isInstance);
     assertThat(client.fields(scores).map(Field::number)).hasSize(1100).doesNotHaveDuplicates();
 
@@ -284,9 +283,9 @@ class ClientIT {
       puts.add(BatchOperation.put(key("batch/" + i), Value.text("value " + i)));
       gets.add(BatchOperation.get(key("batch/" + i)));
     }
-    assertThat(client.batch(puts, BatchOptions.DEFAULT.w("all")))
+    assertThat(client.batch(puts, TestClients.BATCH.w("all")))
         .allMatch(BatchResult.Done.class::isInstance);
-    List<BatchResult> found = client.batch(gets, BatchOptions.DEFAULT.r("1").strictly());
+    List<BatchResult> found = client.batch(gets, TestClients.BATCH.r("1").strictly());
     for (int i = 0; i < 300; i++) {
       assertThat(((BatchResult.Read) found.get(i)).result().single())
           .contains(Value.text("value " + i));
@@ -298,7 +297,8 @@ class ClientIT {
                 new BatchOperation.Put(key("batch/1"), Value.text("y"), PLAIN.beside()),
                 new BatchOperation.Put(
                     key("batch/new"), Value.text("z"), PLAIN.ttl(Duration.ofDays(1))),
-                BatchOperation.delete(key("batch/2"))));
+                BatchOperation.delete(key("batch/2"))),
+            TestClients.BATCH);
     assertThat(((BatchResult.Failed) mixed.get(0)).problem())
         .isInstanceOf(StrongBucketRequiredException.class);
     assertThat(mixed.subList(1, 4)).allMatch(BatchResult.Done.class::isInstance);

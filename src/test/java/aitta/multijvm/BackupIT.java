@@ -272,7 +272,8 @@ class BackupIT {
 
   private static void append(AittaClient client, long place, String name) {
     Key element = QUEUE.part(PartKind.LIST, Key.utf8(Long.toString(place)));
-    assertThat(client.batch(List.of(BatchOperation.put(element, Value.text(name)))))
+    assertThat(
+            client.batch(List.of(BatchOperation.put(element, Value.text(name))), TestClients.BATCH))
         .hasOnlyElementsOfType(BatchResult.Done.class);
   }
 

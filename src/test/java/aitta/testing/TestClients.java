@@ -1,6 +1,7 @@
 package aitta.testing;
 
 import aitta.client.AittaClient;
+import aitta.client.BatchOptions;
 import aitta.client.ClientBuilder;
 import java.util.List;
 
@@ -17,6 +18,9 @@ public final class TestClients {
       List.of(
           "--deadline=" + TestLimits.WAIT_MILLIS + "ms",
           "--network-allowance=" + TestLimits.WAIT_MILLIS + "ms");
+
+  /** The options of a batch, for which the client would otherwise choose a timeout of 2 to 6 s. */
+  public static final BatchOptions BATCH = BatchOptions.DEFAULT.timeout(TestLimits.REQUEST);
 
   private TestClients() {}
 
