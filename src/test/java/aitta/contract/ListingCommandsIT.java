@@ -264,6 +264,8 @@ class ListingCommandsIT {
     assertThat(run("export BUCKET " + file)).as(aitta.err()).isZero();
 
     String eventual = bucket + "-eventual";
+    // The import repeats a slow write, which could otherwise leave two equal siblings.
+    http.putJson(Paths.bucket(eventual), "{\"conflicts\":\"latest\"}").expect(200);
     client.put(Key.of(eventual, "order"), Value.text("kept"));
     assertThat(run("import " + eventual + " " + file)).isEqualTo(1);
     assertThat(aitta.err())

@@ -167,7 +167,7 @@ class SubcommandsIT {
               .formatted(bucket, i, value));
     }
     lines.append("{\"op\":\"get\",\"bucket\":\"%s\",\"key\":\"b7\"}\n".formatted(bucket));
-    assertThat(aitta.input(lines.toString()).run("batch -o json")).isZero();
+    assertThat(aitta.input(lines.toString()).run("batch --timeout 60s -o json")).isZero();
     assertThat(aitta.out().lines()).hasSize(251);
     assertThat(aitta.out()).endsWith("\"status\":200}\n").contains("\"value\":\"djc=\"");
     aitta.input(lines.toString());

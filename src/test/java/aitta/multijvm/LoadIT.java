@@ -81,7 +81,8 @@ class LoadIT {
     assertThat(aitta.out()).contains("200 operations");
     String again =
         "load --workload C --no-fill --keys 40 --operations 100 --rate 1000 --conflicts keep"
-            + " --duration 3m --warmup 0s --quiet --zipf 0.5 --value-size 1024 --bucket ";
+            + " --duration 3m --warmup 0s --quiet --zipf 0.5 --value-size 1024 --timeout 60s"
+            + " --bucket ";
     assertThat(aitta.run(again + bucket)).as(aitta.out() + aitta.err()).isZero();
     assertThat(aitta.run("load --workload C --keys 0")).isEqualTo(2);
   }
