@@ -1,3 +1,4 @@
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -40,7 +41,12 @@ record Http(int status, String location, byte[] body) {
     }
     int status = connection.getResponseCode();
     try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-      return new Http(status, connection.getHeaderField("Location"), in == null ? new byte[0] : in.readAllBytes());
+      byte[] received = in == null ? new byte[0] : in.readAllBytes();
+      // A node that is killed can cut a body short, and the JDK's client does not report that.
+      if (received.length < connection.getContentLengthLong()) {
+        throw new EOFException("the response ended after " + received.length + " bytes");
+      }
+      return new Http(status, connection.getHeaderField("Location"), received);
     }
   }
 
