@@ -52,6 +52,9 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
   /** Runs before each check of the disk, which a backup also makes while it writes its file. */
   volatile Runnable onDiskCheck = () -> {};
 
+  /** Runs after a continuous backup has listed the tables, and before it opens them. */
+  public volatile Runnable afterListing = () -> {};
+
   /**
    * The record of which change feed cursors are valid, which is stored with each replica. A test
    * changes it to simulate a restart.
@@ -148,7 +151,9 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
 
   @Override
   public SortedMap<TableId, TableMark> marks() {
-    return store.marks();
+    SortedMap<TableId, TableMark> marks = store.marks();
+    afterListing.run();
+    return marks;
   }
 
   @Override

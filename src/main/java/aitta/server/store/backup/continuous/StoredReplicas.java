@@ -48,8 +48,8 @@ record StoredReplicas(ContinuousBackup.Source node, NodeIdentity identity, Strin
       tables(marks.keySet())
           .forEach(
               (part, table) -> {
-                LiveReplica replica =
-                    open(table, Objects.requireNonNull(marks.get(table)), saved.get(part));
+                TableMark mark = Objects.requireNonNull(marks.get(table));
+                LiveReplica replica = openUnlessDropped(table, mark, saved.get(part));
                 if (replica != null) {
                   changed.add(replica);
                 }
@@ -59,6 +59,33 @@ record StoredReplicas(ContinuousBackup.Source node, NodeIdentity identity, Strin
       changed.forEach(LiveReplica::close);
       throw e;
     }
+  }
+
+  /**
+   * Opens a table, which a handoff can drop at any moment. Its mark would then describe rows that
+   * are gone. A dropped table never returns, so the snapshot is intact if the table still exists
+   * afterwards.
+   */
+  private @Nullable LiveReplica openUnlessDropped(
+      TableId table, TableMark mark, @Nullable SavedPosition saved) {
+    LiveReplica replica;
+    try {
+      replica = open(table, mark, saved);
+    } catch (RuntimeException e) {
+      if (isDropped(table)) {
+        return null;
+      }
+      throw e;
+    }
+    if (replica != null && isDropped(table)) {
+      replica.close();
+      return null;
+    }
+    return replica;
+  }
+
+  private boolean isDropped(TableId table) {
+    return node.rows().mark(table).isEmpty();
   }
 
   private @Nullable LiveReplica open(TableId table, TableMark mark, @Nullable SavedPosition saved) {

@@ -81,6 +81,30 @@ class StrongIncrementTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replicaThatIsDroppedDuringABackupIsNotSavedAsEmpty(boolean hasEventualTable)
+      throws IOException {
+    Key key = Key.of("strong", "rye");
+    Instant now = Instant.parse("2026-12-21T10:00:00Z");
+    try (SavedNode n1 = new SavedNode(home, home, "n1", Clock.systemUTC());
+        SavedNode n2 = new SavedNode(home, home, "n2", Clock.systemUTC())) {
+      WrittenRaftLog leaving = new WrittenRaftLog(n1.store(), RANGE);
+      for (WrittenRaftLog log : List.of(leaving, new WrittenRaftLog(n2.store(), RANGE))) {
+        log.append(store -> store.setValue(key, bytes("12"), ObjectStore.NEVER));
+        log.append(store -> {});
+      }
+      save(n2, now);
+      leaving.append(store -> {}); // A restore prefers the replica that has applied most.
+      if (hasEventualTable) {
+        n1.collected(SavedNode.table(key), 1, List.of());
+      }
+      n1.afterListing = () -> n1.tables().forEach(n1.store()::drop);
+      save(n1, now);
+    }
+    assertThat(restored(now)).isEqualTo(Map.of(key, "12"));
+  }
+
   /**
    * Shifting list elements and removing a TTL create no new versions of the elements or fields, so
    * the backup could easily miss these changes.
