@@ -117,7 +117,10 @@ final class OpenDisk implements RowStore {
 
       @Override
       public byte[] get(byte[] row) {
-        return seekFirst(row, Holes.Span.of(row).to()) ? value() : null;
+        if (!all.containsKey(row) && holes.contains(row)) {
+          throw Holes.failure(table);
+        }
+        return all.get(row);
       }
 
       private boolean nextBefore(byte[] high) {

@@ -131,7 +131,9 @@ final class SnapshotCursor {
 
   /** Returns the value of any row in the snapshot, or null. */
   byte[] get(byte[] name) throws RocksDBException {
-    return rocks.get(main.options, key(name));
+    byte[] value = rocks.get(main.options, key(name));
+    requireTable();
+    return value;
   }
 
   /**

@@ -63,7 +63,7 @@ final class RowMerge {
             : request.show() == Show.HASHED ? List.of(eventual) : List.of(eventual, strong);
     RowMerge merge = new RowMerge(request, maxRows);
     try {
-      request.ranges().forEach(range -> merge.open(range, sources));
+      request.ranges().forEach(range -> merge.guarded(range, () -> merge.open(range, sources)));
       String reached = merge.run();
       return new ListingMessage.Rows(
           request.id(), merge.entries, reached, merge.missing, List.of());
@@ -80,7 +80,7 @@ final class RowMerge {
         return;
       }
       opened.add(scan.get());
-      guarded(range, () -> advance(range, scan.get()));
+      advance(range, scan.get());
     }
   }
 

@@ -97,7 +97,15 @@ public final class RaftTable {
   }
 
   public HardState hardState() {
-    byte[] row = store.get(table, STATE);
+    return hardState(store.get(table, STATE));
+  }
+
+  /** Returns the hard state that a table had when the scan was opened. */
+  static HardState hardState(RowScan snapshot) {
+    return hardState(snapshot.get(STATE));
+  }
+
+  private static HardState hardState(byte @Nullable [] row) {
     return row == null ? HardState.fresh() : RaftFormat.readState(new Input(row));
   }
 

@@ -15,6 +15,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the tables of a node's Raft replicas directly, without involving the replica actors. This
@@ -70,8 +71,32 @@ public record RaftTables(
    * entries.
    */
   public boolean isWhole(int range) {
-    HardState state = new RaftTable(of(range), store).hardState();
+    return isWhole(new RaftTable(of(range), store).hardState());
+  }
+
+  private static boolean isWhole(HardState state) {
     return state.table() == HardState.Table.WHOLE && !state.isLost();
+  }
+
+  /**
+   * Opens a scan, or returns null unless it shows a {@linkplain #isWhole(int) complete} state. The
+   * scan itself must supply that answer, because the replica can begin to replace or discard its
+   * rows at any moment.
+   *
+   * @throws StorageException if the table has been dropped or cannot be read
+   */
+  @Nullable RowScan scanIfWhole(int range, byte[] from, byte @Nullable [] to) {
+    RowScan scan = store.scan(of(range), from, to);
+    boolean isWhole = false;
+    try {
+      isWhole = isWhole(RaftTable.hardState(scan));
+      scan.seek(from);
+      return isWhole ? scan : null;
+    } finally {
+      if (!isWhole) {
+        scan.close();
+      }
+    }
   }
 
   /**

@@ -26,10 +26,14 @@ public record StrongListing(RaftTables tables) implements ListingSource {
     if (request.show() == Show.CONFLICTS || tables.store().mark(tables.of(range)).isEmpty()) {
       return Optional.of(ListingScan.EMPTY);
     }
-    return tables.isWhole(range) ? Optional.of(new Scan(range, request)) : Optional.empty();
+    LogTime time = tables.time(range);
+    String index = request.show() == Show.SIZES ? RangeListing.SIZES : RangeListing.OBJECTS;
+    String to = request.to().isEmpty() ? ListRequest.prefixEnd(index) : index + request.to();
+    return Optional.ofNullable(tables.scanIfWhole(range, bytes(index + request.from()), bytes(to)))
+        .map(rows -> new Scan(request.show(), index, rows, time));
   }
 
-  private final class Scan implements ListingScan {
+  private static final class Scan implements ListingScan {
     private final Show show;
     private final String index; // prefix of the scanned rows
     private final RowScan rows;
@@ -37,12 +41,11 @@ public record StrongListing(RaftTables tables) implements ListingSource {
     private @Nullable String name;
     private long bytesRead;
 
-    Scan(int range, ListRows request) {
-      this.time = tables.time(range);
-      this.show = request.show();
-      this.index = show == Show.SIZES ? RangeListing.SIZES : RangeListing.OBJECTS;
-      String to = request.to().isEmpty() ? ListRequest.prefixEnd(index) : index + request.to();
-      this.rows = tables.store().scan(tables.of(range), bytes(index + request.from()), bytes(to));
+    Scan(Show show, String index, RowScan rows, LogTime time) {
+      this.show = show;
+      this.index = index;
+      this.rows = rows;
+      this.time = time;
     }
 
     @Override

@@ -47,11 +47,23 @@ public final class StrongLiveReplica implements LiveReplica, Rows {
     long era = new RaftTable(table, store).positionOf(RaftTable.appliedAt(mark)).era();
     long next = FeedPosition.firstNumberAfter(RaftTable.appliedAt(mark));
     SavedPosition now = new SavedPosition(part, table.taken(), era, next, 0, false);
-    return now.equals(saved)
-            || !new RaftTables(store, range -> table).isWhole(table.range())
-            || store.get(table, Layout.REBUILD) != null
-        ? null
-        : new StrongLiveReplica(now, store.scan(table, new byte[0], null));
+    if (now.equals(saved)) {
+      return null;
+    }
+    RaftTables tables = new RaftTables(store, range -> table);
+    RowScan scan = tables.scanIfWhole(table.range(), new byte[0], null);
+    if (scan == null) {
+      return null;
+    }
+    boolean isIndexed = false;
+    try {
+      isIndexed = scan.get(Layout.REBUILD) == null;
+      return isIndexed ? new StrongLiveReplica(now, scan) : null;
+    } finally {
+      if (!isIndexed) {
+        scan.close();
+      }
+    }
   }
 
   @Override

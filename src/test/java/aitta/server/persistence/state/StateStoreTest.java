@@ -244,6 +244,17 @@ class StateStoreTest {
   }
 
   @Test
+  void scanOfADroppedTableDoesNotReportItsRowsAsAbsent() {
+    store.apply(TABLE, 1, List.of(put("a", "1")), NO_NOTE);
+    store.flush();
+    try (TableScan scan = store.scan(TABLE, new byte[0], null)) {
+      store.drop(TABLE);
+      store.flush();
+      assertThatThrownBy(() -> scan.get(new byte[] {'a'})).hasMessageContaining("was dropped");
+    }
+  }
+
+  @Test
   void everyCallAfterCloseThrows() {
     store.apply(TABLE, 1, List.of(put("a", "1")), NO_NOTE);
     TableScan scan = store.scan(TABLE, new byte[0], null);

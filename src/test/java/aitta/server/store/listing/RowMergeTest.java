@@ -27,11 +27,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RowMergeTest {
   private static final long NOW = 1_000_000;
@@ -269,6 +272,44 @@ class RowMergeTest {
     assertThat(strongKeys(logs(), NOW + 45_000))
         .as("keys at the time of the last log entry")
         .containsExactly("b\0k");
+  }
+
+  /** The replica discards its objects between any two of the listing's accesses to its table. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  void strongListingHasAllKeysOrReportsTheRangeAsMissing(int accessesBefore) {
+    WrittenRaftLog log = new WrittenRaftLog(store, 3);
+    log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], 0));
+    log.append(objects -> {});
+    AtomicInteger accesses = new AtomicInteger();
+    IntFunction<TableId> tables =
+        range -> {
+          if (accesses.getAndIncrement() == accessesBefore) {
+            log.appendWhileCopying(objects -> objects.delete(Key.of("b", "k")));
+            log.appendWhileCopying(objects -> {});
+          }
+          return TableId.log(range);
+        };
+    var request = listRows(ListRequest.Show.KEYS, "", "", 9, List.of(3));
+    ListingMessage.Rows rows =
+        merge(range -> TableId.range(range, 1), new RaftTables(store, tables), request, NOW, 9);
+    assertThat(names(rows)).isEqualTo(rows.missing().isEmpty() ? List.of("b\0k") : List.of());
+  }
+
+  @Test
+  void conflictsOfATableThatIsDroppedDuringTheListingAreReportedAsMissing() {
+    put(0, "b", "k", "v", "w");
+    index(0, "s", "b\0k", "");
+    TableId first = TableId.range(0, 1);
+    IntFunction<TableId> tables =
+        range -> {
+          if (range == 1) {
+            store.drop(first); // Its scan is open by now.
+          }
+          return range == 0 && store.mark(first).isEmpty() ? null : TableId.range(range, 1);
+        };
+    var request = listRows(ListRequest.Show.CONFLICTS, "", "", 9, List.of(0, 1));
+    assertThat(merge(tables, logs(), request, NOW, 9).missing()).containsExactly(0);
   }
 
   private List<String> strongKeys(RaftTables logs, long nowMillis) {

@@ -13,6 +13,7 @@ import aitta.server.cluster.engine.ListingSource;
 import aitta.server.cluster.peer.message.ListingMessage.ListRows;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -106,6 +107,9 @@ public record EventualListing(
       // Even a listing of names needs the value, because the key may be deleted.
       byte[] stored = conflictsOnly ? store.get(table, bytes(name)) : rows.value();
       if (stored == null || stored.length == 0) {
+        if (!table.equals(tables.apply(table.range()))) {
+          throw new StorageException(table + " was dropped during a listing", null);
+        }
         return null; // The key was garbage-collected after the scan began.
       }
       bytesRead += stored.length;
