@@ -203,6 +203,11 @@ class BugHooks {
     return message;
   }
 
+  /** Whether a whole node refuses requests that do not fit the consistency of their bucket. */
+  boolean checksConsistency() {
+    return true;
+  }
+
   LocalReplicas replicas(LocalReplicas replicas) {
     return replicas;
   }

@@ -139,6 +139,8 @@ enum Check {
   REMOVED_STAYS_OUT(Guarantee.EXPLICIT_MEMBERSHIP),
   /** At rest, every node has each acknowledged change of a bucket's properties. */
   SETTING_KEPT(Guarantee.DURABILITY),
+  /** Once a bucket has been made strong, no node serves a request for it as an eventual one. */
+  BUCKET_STAYS_STRONG(Guarantee.DURABILITY, Guarantee.LINEARIZABILITY),
   /** A node that is behind catches up while writes continue, if its links are faster than they. */
   TRANSFER_FINISHES(Guarantee.RECOVERY_FINISHES),
   /**

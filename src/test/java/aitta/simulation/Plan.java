@@ -118,6 +118,14 @@ record Plan(
     SIZED_WRITE(0),
     /** An operator changes a property of a bucket. */
     CHANGE_SETTING(0),
+    /** An operator makes a new bucket strong. */
+    MAKE_STRONG(0),
+    /** Clients read and write the buckets that were made strong, through every ready node. */
+    USE_STRONG_BUCKETS(0),
+    /** A node receives no settings through gossip or probes. The ring and all else arrive. */
+    DELAY_SETTINGS(0),
+    /** A node restarts with the settings of the cluster's first day, as after a restore. */
+    RESTORE_SETTINGS(0),
     /** An operator restarts a node gracefully, with {@code AITTA_INITIAL_NODES=0}. */
     STOP_FOUNDING(0),
     /** All nodes restart on directories that have the previous release's feature level. */

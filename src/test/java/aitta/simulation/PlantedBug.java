@@ -425,6 +425,14 @@ enum PlantedBug implements Supplier<BugHooks> {
   STATUS_NEVER_RENEWED(BootstrapBugs::statusNeverRenewed, Check.ALL_UP, "restarts:1"),
   /** Nodes whose digests differ do not exchange their states. */
   DIGESTS_IGNORED(BootstrapBugs::digestsIgnored, Check.COMES_TO_REST, "outsiders:1192"),
+  /**
+   * A node with an empty disk serves with the default settings until gossip brings the real ones.
+   */
+  SETTINGS_NOT_AWAITED(
+      SettingsBugs::settingsNotAwaited, Check.BUCKET_STAYS_STRONG, "late-settings:1"),
+  /** Owners and fallback nodes trust the coordinator's choice of the engine. */
+  CONSISTENCY_NOT_CHECKED(
+      SettingsBugs::consistencyNotChecked, Check.BUCKET_STAYS_STRONG, "restored-settings:1"),
   /** After N was lowered, a replica that lost its disk catches up without the dropped owner. */
   DROPPED_OWNER_NOT_ASKED(OwnerBugs::droppedOwnerNotAsked, Check.QUORUM_OVERLAP, "shrinking:9132"),
   /** After N was lowered, a Raft replica that lost its disk recovers without the dropped owner. */

@@ -197,7 +197,13 @@ enum Scenario {
   /** An operator gives up the region that has most owners, while a continuous backup runs. */
   LOST_MAJORITY(RegionScenarios::lostMajority),
   /** An owner returns from before two tombstone collections, while two others are damaged. */
-  OUTDATED_SURVIVOR(BasicScenarios::outdatedSurvivor);
+  OUTDATED_SURVIVOR(BasicScenarios::outdatedSurvivor),
+  /** Buckets are made strong while nodes join or lose their disks, and the settings are delayed. */
+  LATE_SETTINGS(WholeNodeScenarios::lateSettings),
+  /**
+   * A node starts alone with settings from before a bucket was made strong, and then reconnects.
+   */
+  RESTORED_SETTINGS(WholeNodeScenarios::restoredSettings);
 
   /** Builds a plan. Changing the order of its random draws changes what the recorded seeds run. */
   interface Planner {

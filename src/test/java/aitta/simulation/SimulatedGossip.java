@@ -1,9 +1,12 @@
 package aitta.simulation;
 
+import aitta.server.cluster.membership.OutsiderReplicator;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.membership.view.ObservedMember;
+import aitta.server.cluster.membership.view.RingRegistry;
+import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.support.config.HostPort;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,6 +23,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 import org.apache.pekko.remote.FailureDetector;
 import org.apache.pekko.remote.PhiAccrualFailureDetector;
@@ -234,7 +238,26 @@ final class SimulatedGossip implements Gossip {
   @Override
   public void send(HostPort at, String name, Object message) {
     Object sent = run.bug().membershipMessage(message);
-    sendTo(at, receiver -> receiver.actors.accept(name, sent));
+    if (!run.nodeAt(at).areSettingsDelayed() || !carriesSettings(sent)) {
+      sendTo(at, receiver -> receiver.actors.accept(name, sent));
+    }
+  }
+
+  private static boolean carriesSettings(Object message) {
+    return message instanceof OutsiderReplicator.Share share && hasSettings(share.copy())
+        || message instanceof OutsiderReplicator.Shared shared && hasSettings(shared.copy());
+  }
+
+  private static boolean hasSettings(OutsiderReplicator.Copy copy) {
+    return !copy.key().equals(RingRegistry.KEY.id())
+        && !SettingsTable.of(copy.value()).equals(SettingsTable.EMPTY);
+  }
+
+  /** Sends a value of Distributed Data like {@link #sendTo}, unless it holds delayed settings. */
+  void sendValue(HostPort at, ReplicatedData value, Consumer<SimulatedGossip> arrival) {
+    if (!run.nodeAt(at).areSettingsDelayed() || !(value instanceof SettingsTable)) {
+      sendTo(at, arrival);
+    }
   }
 
   @Override

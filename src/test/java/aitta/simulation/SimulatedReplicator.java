@@ -96,8 +96,9 @@ final class SimulatedReplicator {
         };
     check.run();
     for (HostPort at : replicas) {
-      gossip.sendTo(
+      gossip.sendValue(
           at,
+          value,
           replica -> {
             replica.data().merge(key.id(), value);
             replica.sendTo(
@@ -116,7 +117,7 @@ final class SimulatedReplicator {
     values.forEach(
         (id, value) -> {
           if (!value.equals(other.values.get(id))) {
-            gossip.sendTo(at, replica -> replica.data().merge(id, value));
+            gossip.sendValue(at, value, replica -> replica.data().merge(id, value));
           }
         });
   }

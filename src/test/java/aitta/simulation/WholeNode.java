@@ -11,6 +11,7 @@ import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.node.IdlePart;
 import aitta.server.node.Lifecycle;
 import aitta.server.node.Node;
@@ -30,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.commons.io.function.IOConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -64,6 +66,8 @@ final class WholeNode {
   private SimulatedDisk disk = new SimulatedDisk("");
   private int moves;
   private int disksLost;
+  private long settingsDelayedUntil;
+  private boolean wasRestored;
   private boolean joinsOnly;
   private boolean hasDeparted; // with the current disk
   private DataDirectory directory; // null while the process is down
@@ -204,11 +208,35 @@ final class WholeNode {
 
   /** Kills the process, and leaves its directory as a release with this level would have. */
   void stopAtLevel(FeatureLevel level) {
+    stopAndChange(stopped -> stopped.keepLevel(level));
+  }
+
+  /** Kills the process, and leaves its directory with the settings of a new cluster. */
+  void restoreFirstSettings() {
+    stopAndChange(stopped -> stopped.keepSettings(SettingsTable.EMPTY.toBytes()));
+    log("is restored to its first settings");
+    wasRestored = true;
+  }
+
+  boolean wasRestored() {
+    return wasRestored;
+  }
+
+  void delaySettings(long nanos) {
+    log("receives no settings for " + nanos / MILLI + " ms");
+    settingsDelayedUntil = run.timeline().now() + nanos;
+  }
+
+  boolean areSettingsDelayed() {
+    return run.timeline().now() < settingsDelayedUntil;
+  }
+
+  private void stopAndChange(IOConsumer<DataDirectory> change) {
     crash();
     unchecked(
         () -> {
           try (DataDirectory stopped = DataDirectory.open(path, id, CLUSTER, random.split())) {
-            stopped.keepLevel(level);
+            change.accept(stopped);
           }
         });
   }

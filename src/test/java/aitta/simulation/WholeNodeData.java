@@ -2,11 +2,13 @@ package aitta.simulation;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.HardState.Loss;
+import aitta.core.request.ListOutcome;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Owners;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ClusterView;
@@ -16,6 +18,10 @@ import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerTransport;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.ControlMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.NodeReply;
+import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.node.EngineDisk;
 import aitta.server.node.EngineSetup;
@@ -23,11 +29,14 @@ import aitta.server.node.EngineWiring;
 import aitta.server.node.MembershipMetadata;
 import aitta.server.node.Part;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.ConsistencyCheck;
 import aitta.server.store.PeerRequests;
 import aitta.server.store.RequestScope;
+import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.StoredRaftLogs;
+import aitta.server.support.config.TimeFactor;
 import aitta.testing.DirectRef;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +46,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -64,6 +74,7 @@ final class WholeNodeData implements Part {
   private final CompletableFuture<Done> recovered = new CompletableFuture<>();
   private Peers peers; // null until the engines have started
   private EngineWiring engines;
+  private ConsistencyChange consistency;
 
   WholeNodeData(
       WholeNode node,
@@ -105,11 +116,12 @@ final class WholeNodeData implements Part {
     peers = new Peers(node.id, node.clock, requests, transport, DirectRef::of, random.split());
     Owners owners =
         new Owners(node.id, () -> views.get().knownRing(), id -> views.get().isReachable(id));
+    SharedContext shared = new SharedContext(node.clock, random.split(), peers, owners);
     engines =
         new EngineWiring(
             new EngineSetup(
                 parent,
-                new SharedContext(node.clock, random.split(), peers, owners),
+                shared,
                 new Storage(context.directory()),
                 new MembershipMetadata(
                     parent, context, run::anyNodeHasRaftLogs, range -> Long.MAX_VALUE),
@@ -122,13 +134,35 @@ final class WholeNodeData implements Part {
                   }
 
                   @Override
+                  public Predicate<PeerMessage.PeerRequest> consistencyCheck(
+                      ConsistencyCheck usual) {
+                    return run.bug().checksConsistency() ? usual : any -> true;
+                  }
+
+                  @Override
                   public void raftReplicaFailed(Throwable failure) {
                     report(failure);
                   }
                 }));
+    ControlPlane control = new ControlPlane(shared, TimeFactor.ONE);
+    // The clients use a bucket only once it is strong, so it has no requests, hints or keys before.
+    consistency =
+        new ConsistencyChange(
+            node.id,
+            context.buckets(),
+            new SimulatedControlRequests(shared, run.timeline(), node::execute),
+            () -> CompletableFuture.completedStage(null),
+            bucket -> CompletableFuture.completedStage(false),
+            listing -> CompletableFuture.completedStage(new ListOutcome.Page(List.of(), null)),
+            ConsistencyChange.STEP_TIMEOUT);
+    consistency.registerWith(control);
     requests.open(
         engines.requestHandlers(ScaledLimits.unthrottled(node.clock), () -> {}, approve -> false),
-        (from, request, deadlineNanos, replyTo) -> {});
+        (from, request, deadlineNanos, replyTo) -> {
+          if (request instanceof ControlMessage.ControlRequest ask) {
+            control.answer(ask, replyTo);
+          }
+        });
     awaitRecovery(context.directory());
     return reportingFailures(parent);
   }
@@ -202,6 +236,25 @@ final class WholeNodeData implements Part {
         };
     node.execute(
         () -> engines.engines().tell(request, RequestScope.NONE, DirectRef.of(unlessTerminated)));
+  }
+
+  /** Makes an unused bucket strong, and calls {@code onAcknowledged} if that succeeds. */
+  void makeStrong(String bucket, Runnable onAcknowledged) {
+    BucketUpdate strong = new BucketUpdate(Map.of("consistency", "strong", "together", "true"));
+    node.execute(
+        () ->
+            consistency
+                .run(bucket, strong)
+                .thenAccept(
+                    reply -> {
+                      if (reply instanceof NodeReply.Given && !tables.isClosed()) {
+                        onAcknowledged.run();
+                      }
+                    }));
+  }
+
+  void finishAbandonedChanges() {
+    node.execute(consistency::finishAbandoned);
   }
 
   boolean runsRaft() {

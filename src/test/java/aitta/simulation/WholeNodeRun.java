@@ -52,6 +52,7 @@ final class WholeNodeRun {
   private final List<EventTrace.TraceEntry> trace = new ArrayList<>();
   private final Audit audit = new Audit(this::log);
   private final WholeNodeClients clients = new WholeNodeClients(this);
+  private final StrongBucketClients strongBuckets = new StrongBucketClients(this);
   private final Set<String> servedRings = new LinkedHashSet<>(); // oldest first
   private final Map<WholeNode, WholeNode> removers = new LinkedHashMap<>(); // by removed node
   private boolean haveAllSeedsLostTheRing;
@@ -169,6 +170,13 @@ final class WholeNodeRun {
       case WRITE -> clients.write(node);
       case SIZED_WRITE -> clients.writeStrong(node, (int) action.lastsMillis());
       case CHANGE_SETTING -> clients.changeSetting(node, random);
+      case MAKE_STRONG -> strongBuckets.create(node);
+      case USE_STRONG_BUCKETS -> nodes.forEach(strongBuckets::use);
+      case DELAY_SETTINGS -> node.delaySettings(lasts);
+      case RESTORE_SETTINGS -> {
+        node.restoreFirstSettings();
+        node.startAfter(lasts);
+      }
       default -> throw new IllegalArgumentException(action.kind() + " needs a ring at the start");
     }
   }
@@ -242,6 +250,7 @@ final class WholeNodeRun {
   void onServing(WholeNode node) {
     Ring ring = node.ring();
     node.log("serves ring " + ring.id() + " of " + new TreeSet<>(ring.members().keySet()));
+    timeline.after(1, () -> strongBuckets.use(node)); // This is the node's first ready moment.
     if (servedRings.add(ring.id())) {
       audit.require(
           Check.ONE_CLUSTER,
@@ -433,7 +442,8 @@ final class WholeNodeRun {
         return replicaSet + " has not reached the plan " + ring.plan();
       }
     }
-    return clients.whatIsUnsettled();
+    String ofBuckets = strongBuckets.whatIsUnsettled();
+    return ofBuckets != null ? ofBuckets : clients.whatIsUnsettled();
   }
 
   // What the nodes use

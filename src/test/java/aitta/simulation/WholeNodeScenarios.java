@@ -61,6 +61,52 @@ final class WholeNodeScenarios {
     return story.plan(seed);
   }
 
+  /**
+   * Returns a plan in which a node starts with an empty disk, and its settings or all its messages
+   * stall during that start. More buckets are made strong in the same seconds.
+   */
+  static Plan lateSettings(long seed, SplittableRandom random) {
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 3, random.nextInt(3));
+    for (int node = 0; node < story.seeds; node++) {
+      story.add(Kind.JOIN, node, 0);
+    }
+    story.requests(6_000);
+    story.add(Kind.MAKE_STRONG, random.nextInt(story.seeds), 0);
+    story.useStrongBuckets(2_000);
+    int late = story.nodes - 1;
+    if (random.nextBoolean()) {
+      story.add(Kind.DELAY_SETTINGS, late, random.nextLong(8_000));
+    }
+    if (late < story.seeds) {
+      story.add(Kind.LOSE_DISK, late, 20);
+    }
+    for (int node = story.seeds; node < story.nodes; node++) {
+      story.add(Kind.JOIN, node, 0);
+    }
+    Kind[] faults = {Kind.DELAY_SETTINGS, Kind.DELAY_SETTINGS, Kind.ISOLATE, Kind.CRASH};
+    for (int rounds = 1 + random.nextInt(4); rounds > 0; rounds--) {
+      story.script.after(random.nextLong(random.nextBoolean() ? 50 : 1_000));
+      story.add(faults[random.nextInt(faults.length)], late, random.nextLong(20, 6_000));
+      story.add(Kind.MAKE_STRONG, random.nextInt(story.seeds), 0);
+    }
+    story.useStrongBuckets(8_000);
+    return story.plan(seed);
+  }
+
+  static Plan restoredSettings(long seed, SplittableRandom random) {
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 3, random.nextInt(3));
+    story.startAll(100);
+    story.requests(10_000);
+    story.add(Kind.MAKE_STRONG, random.nextInt(story.nodes), 0);
+    story.useStrongBuckets(2_000);
+    int restored = random.nextInt(story.nodes);
+    story.add(Kind.ISOLATE, restored, random.nextLong(3_000, 8_000));
+    story.add(Kind.DELAY_SETTINGS, restored, random.nextLong(8_000, 14_000));
+    story.add(Kind.RESTORE_SETTINGS, restored, 20);
+    story.useStrongBuckets(15_000);
+    return story.plan(seed);
+  }
+
   /** With an even seed, an operator finalizes the upgrade through a node that then fails. */
   static Plan upgrade(long seed, SplittableRandom random) {
     WholeNodeScenarios story = new WholeNodeScenarios(random, 3, 0);
@@ -254,6 +300,13 @@ final class WholeNodeScenarios {
       script.after(pause);
       left -= pause;
       script.add(random.nextInt(3) == 0 ? Kind.CHANGE_SETTING : Kind.WRITE, 0, Plan.ANY, 0);
+    }
+  }
+
+  private void useStrongBuckets(long millis) {
+    for (long passed = 0; passed < millis; passed += 1_000) {
+      script.after(1_000);
+      script.add(Kind.USE_STRONG_BUCKETS, 0, Plan.ANY, 0);
     }
   }
 

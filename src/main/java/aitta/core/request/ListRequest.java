@@ -87,6 +87,11 @@ public record ListRequest(
 
   /** Returns the bucket whose keys are listed, or null if the listing may span several buckets. */
   public @Nullable String bucket() {
+    return bucketOf(show, from);
+  }
+
+  /** Returns the {@link #bucket} of a listing that starts at the row {@code from}. */
+  public static @Nullable String bucketOf(Show show, String from) {
     boolean isOfKeys = show == Show.KEYS || show == Show.META || show == Show.VALUES;
     int end = from.indexOf('\0');
     return isOfKeys && end >= 0 ? from.substring(0, end) : null;

@@ -215,6 +215,7 @@ final class DataWiring {
             bucket -> HintedHandoff.mayHaveLive(wiring.local().hints(), bucket, system.scheduler()),
             listings::list,
             ConsistencyChange.STEP_TIMEOUT);
+    consistency.registerWith(control);
     return new ClusterStore.Services(
         wiring.engines(),
         listings,

@@ -14,6 +14,7 @@ import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.node.Instrumentation.RandomUse;
+import aitta.server.store.ConsistencyCheck;
 import aitta.server.store.Engines;
 import aitta.server.store.PeerRequests;
 import aitta.server.strong.execution.ExecutionResources;
@@ -117,8 +118,10 @@ public final class EngineWiring {
       ResponseThrottle served,
       Runnable onRemoteRequest,
       Predicate<RangeMessage.ApproveCollection> isNeededByBackup) {
+    int ranges = setup.shared().owners().ranges();
     return new PeerRequests.DataParts(
-        setup.shared().owners().ranges(),
+        ranges,
+        setup.instrumentation().consistencyCheck(new ConsistencyCheck(ranges, routes::spreadOf)),
         local.router(),
         Objects.requireNonNull(logs),
         local.hints(),

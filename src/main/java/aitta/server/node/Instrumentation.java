@@ -4,12 +4,15 @@ import aitta.core.raft.Members;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.membership.view.RouteTable;
+import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.coordinator.VersionAssigner;
 import aitta.server.eventual.hint.RingTargets;
+import aitta.server.store.ConsistencyCheck;
 import aitta.server.strong.execution.ExecutionResources;
 import aitta.server.support.concurrent.Spawner;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.Behavior;
@@ -95,5 +98,9 @@ public interface Instrumentation {
 
   default RingTargets hintTargets(Owners owners, RouteTable routes) {
     return new RingTargets(owners, routes);
+  }
+
+  default Predicate<PeerMessage.PeerRequest> consistencyCheck(ConsistencyCheck usual) {
+    return usual;
   }
 }

@@ -11,6 +11,7 @@ import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Founders;
+import aitta.server.cluster.settings.SettingsFile;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
@@ -129,7 +130,7 @@ public record Lifecycle(
   private void requireReadableMetadata() throws IOException {
     directory.claims();
     directory.secrets();
-    directory.settings();
+    SettingsFile.read(directory);
   }
 
   private void requireMatchingRing() throws IOException {

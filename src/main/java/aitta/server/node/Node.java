@@ -20,6 +20,7 @@ import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.BucketSnapshot;
 import aitta.server.cluster.settings.LogLevels;
 import aitta.server.cluster.settings.RuntimeSettings;
+import aitta.server.cluster.settings.SettingsFile;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.cluster.settings.SettingsSerializer;
 import aitta.server.cluster.settings.SettingsTable;
@@ -27,6 +28,7 @@ import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.Settings;
 import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Accounts;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,7 +60,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The guardian actor of a node's actor system, in production and in the simulation. It starts
  * cluster membership and the front ends immediately, so that the node can report why it is not
- * ready. It starts the data plane once the node has a ring.
+ * ready. It starts the data plane once the node has a ring and the settings.
  */
 public final class Node extends AbstractBehavior<Node.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -115,7 +117,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
         context -> new Node(context, wiring, roles, gossip.apply(context.getSystem())));
   }
 
-  private Node(ActorContext<Command> context, Wiring wiring, MemberRoles roles, Gossip gossip) {
+  private Node(ActorContext<Command> context, Wiring wiring, MemberRoles roles, Gossip gossip)
+      throws IOException {
     super(context);
     context.setLoggerName(Node.class);
     this.system = context.getSystem();
@@ -139,34 +142,16 @@ public final class Node extends AbstractBehavior<Node.Command> {
         context.spawn(
             OutsiderReplicator.create(gossip, board::get, replicatedItems()),
             OutsiderReplicator.NAME);
-    Membership.Setup setup =
-        new Membership.Setup(
-            self,
-            gossip,
-            process.clock(),
-            process.random(),
-            settings.cluster(),
-            process.times(),
-            replicator,
-            directory,
-            board,
-            context.messageAdapter(Readiness.class, ReadinessChanged::new),
-            wiring.end());
     DispatcherSelector blocking = DispatcherSelector.blocking();
-    ActorRef<Membership.Command> membership =
-        context.spawn(Membership.create(setup), Membership.NAME);
-    ActorRef<RingKeeper.Command> keeper =
-        context.spawn(RingKeeper.create(setup, membership), "ring-keeper", blocking);
-    ActorRef<RingBootstrap.Command> bootstrap =
-        context.spawn(
-            RingBootstrap.create(setup, membership, keeper), RingBootstrap.NAME, blocking);
+    SettingsFile settingsFile =
+        roles.ring().isEmpty() ? SettingsFile.beforeJoin(directory) : SettingsFile.read(directory);
     BucketSnapshot snapshot = new BucketSnapshot();
     RuntimeSettings runtimeSettings = new RuntimeSettings(settings, new LogLevels()::set);
     ActorRef<SettingsKeeper.Command> settingsKeeper =
         context.spawn(
             SettingsKeeper.create(
                 new SettingsKeeper.Setup(
-                    directory,
+                    settingsFile,
                     replicator.narrow(),
                     (scope, values) -> {
                       if (scope.equals(SettingsTable.NODES)) {
@@ -180,6 +165,28 @@ public final class Node extends AbstractBehavior<Node.Command> {
                     () -> pushFactor(Objects.requireNonNull(board.get())))),
             "settings-keeper",
             blocking);
+    Membership.Setup setup =
+        new Membership.Setup(
+            self,
+            gossip,
+            process.clock(),
+            process.random(),
+            settings.cluster(),
+            process.times(),
+            replicator,
+            directory,
+            settingsFile,
+            settingsKeeper,
+            board,
+            context.messageAdapter(Readiness.class, ReadinessChanged::new),
+            wiring.end());
+    ActorRef<Membership.Command> membership =
+        context.spawn(Membership.create(setup), Membership.NAME);
+    ActorRef<RingKeeper.Command> keeper =
+        context.spawn(RingKeeper.create(setup, membership), "ring-keeper", blocking);
+    ActorRef<RingBootstrap.Command> bootstrap =
+        context.spawn(
+            RingBootstrap.create(setup, membership, keeper), RingBootstrap.NAME, blocking);
     List.of(replicator, membership, keeper, bootstrap, settingsKeeper).forEach(context::watch);
     node =
         new NodeContext(

@@ -188,9 +188,10 @@ public final class ClusterStore implements Store {
       String bucket, BucketUpdate change) {
     ConsistencyChange consistency = services.get().consistency();
     long start = System.nanoTime();
-    return consistency.isRequiredFor(bucket, change)
+    BucketUpdate needed = change.withoutUnchangedPlacement(properties(bucket));
+    return consistency.isRequiredFor(bucket, needed)
         ? consistency.run(bucket, change).thenCompose(reply -> withLeaders(bucket, reply, start))
-        : node.buckets().change(bucket, change).thenApply(NodeReply.Given::new);
+        : node.buckets().change(bucket, needed).thenApply(NodeReply.Given::new);
   }
 
   /** Elects the leaders of a new strong bucket, so that its first requests do not wait for that. */

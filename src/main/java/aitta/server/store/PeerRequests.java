@@ -31,6 +31,7 @@ public final class PeerRequests implements LocalHandlers {
    * The components that handle peer requests about data.
    *
    * @param ranges number of ranges in the ring
+   * @param fitsConsistency see {@link ConsistencyCheck}
    * @param owners handles requests about replica sets; returns false for any other request
    * @param served throttles the data that other nodes fetch to fill their replicas
    * @param onRemoteRequest called for each request that another node sends to a local replica
@@ -40,6 +41,7 @@ public final class PeerRequests implements LocalHandlers {
    */
   public record DataParts(
       int ranges,
+      Predicate<PeerMessage.PeerRequest> fitsConsistency,
       ReplicaRouter replicas,
       RaftRouter logs,
       ActorRef<HintedHandoff.Command> hints,
@@ -74,6 +76,11 @@ public final class PeerRequests implements LocalHandlers {
     if (parts == null
         || parts.repairs.handle(from, request, replyTo)
         || parts.owners.test(request, replyTo)) {
+      return;
+    }
+    if (!parts.fitsConsistency.test(request)) {
+      String why = "the bucket has another consistency on node " + parts.replicas.self();
+      replyTo.tell(request.refusal(PeerMessage.Reason.OTHER_CONSISTENCY, why));
       return;
     }
     var forReplica =

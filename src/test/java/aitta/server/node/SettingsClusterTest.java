@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.BucketProperty;
+import aitta.core.codec.FeatureLevel;
 import aitta.core.request.ConsistencyLevel;
+import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.cluster.settings.BucketUpdate;
@@ -14,11 +17,18 @@ import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.testing.TestLimits;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +106,74 @@ class SettingsClusterTest {
       change(cluster.node(2), Map.of(CONCURRENCY, ""));
       assertThat(concurrency(cluster.node(2))).isEqualTo(before);
     }
+  }
+
+  @Test
+  void returningWipedAndNewNodesHaveAllSettingsBeforeTheyOpenTheirData() {
+    try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
+      InProcessNode first = cluster.node(1);
+      InProcessNode second = cluster.node(2);
+      change(first, "carts", BucketUpdate.to(LATEST));
+      awaitSettings(second, LATEST, BucketProperties.DEFAULT, concurrency(first));
+      second.stop();
+      change(first, "carts", BucketUpdate.RESET);
+      change(
+          first,
+          Map.of(CONCURRENCY, "7", RuntimeSetting.BACKUP_SCHEDULE.key(), "shop every 1m keep 30d"));
+      SettingsTable largest = BucketSamples.tableOf(0, SettingsKeeper.MAX_BUCKETS);
+      first.context().buckets().merge("b0", largest).toCompletableFuture().join();
+      InEffect expected = InEffect.on(first.context());
+
+      second.listeningFor(TestLimits.WAIT);
+      assertThat(startAndObserve(second)).as("after an absence").isEqualTo(expected);
+      second.stop();
+      second.wipe();
+      assertThat(startAndObserve(second)).as("with an empty disk").isEqualTo(expected);
+      assertThat(startAndObserve(cluster.addNode("n3"))).as("on a new node").isEqualTo(expected);
+      assertThat(InEffect.on(first.context())).isEqualTo(expected);
+      cluster.nodes().forEach(InProcessNode::stop);
+      second.listeningFor(Duration.ZERO);
+      assertThat(startAndObserve(second)).as("alone").isEqualTo(expected);
+    }
+  }
+
+  /** What a node has learned from its peers, apart from the ring. */
+  private record InEffect(
+      Map<String, BucketProperties> buckets,
+      Map<String, String> runtime,
+      List<ByteBuffer> secrets,
+      FeatureLevel level) {
+    static InEffect on(NodeContext node) {
+      ClusterView view = node.view().get();
+      return new InEffect(
+          new HashMap<>(node.buckets().snapshot().properties()),
+          node.runtimeSettings().values(),
+          view.secrets().stream().map(ByteBuffer::wrap).toList(),
+          view.level());
+    }
+  }
+
+  /** Starts a node, and returns what is in effect at the moment when it opens its data. */
+  private static InEffect startAndObserve(InProcessNode node) {
+    CompletableFuture<InEffect> observed = new CompletableFuture<>();
+    Part observer =
+        new Part() {
+          @Override
+          public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
+            observed.complete(InEffect.on(context));
+            return stop();
+          }
+
+          @Override
+          public CompletionStage<Done> stop() {
+            return IdlePart.INSTANCE.stop();
+          }
+
+          @Override
+          public void close() {}
+        };
+    InProcessCluster.awaitReady(node.withData((settings, directory) -> observer).start());
+    return observed.join();
   }
 
   /**

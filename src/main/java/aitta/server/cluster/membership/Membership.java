@@ -2,6 +2,7 @@ package aitta.server.cluster.membership;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
 import aitta.core.ring.RingEntry;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
@@ -20,6 +21,8 @@ import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.membership.view.RemoteMessage;
 import aitta.server.cluster.membership.view.RingState;
+import aitta.server.cluster.settings.SettingsFile;
+import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.ClusterSettings;
 import aitta.server.support.config.HostPort;
@@ -90,6 +93,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   /** Reports a digest of each replicated value that is not empty, by the id of its key. */
   record DigestsChanged(Map<String, Long> digests) implements Command {}
 
+  /** Passes on a starting peer's request for one partition of the settings. */
+  record SettingsRequested(OutsiderReplicator.Share request) implements Command {}
+
+  /** Passes on one partition of the settings that this node has requested. */
+  record SettingsReceived(OutsiderReplicator.Shared response) implements Command {}
+
   /** Reports this node's ring, when it is first known and after each change. */
   public record RingUpdated(RingState state, List<byte[]> secrets) implements Command {}
 
@@ -129,6 +138,17 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     INSTANCE
   }
 
+  private enum SettingsApplied implements Command {
+    INSTANCE
+  }
+
+  /** How far this actor system has caught up with the settings of its peers. */
+  private enum SettingsPhase {
+    FETCHING,
+    APPLYING,
+    IN_EFFECT
+  }
+
   private final Setup setup;
   private final LocalNode self;
   private final Gossip gossip;
@@ -136,6 +156,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private final PeerDirectory knownPeers;
   private final List<ActorRef<ClusterView>> watchers = new ArrayList<>();
   private final PeerProbes probes;
+  private final SettingsExchange exchange;
   private final Founders founders;
   private final long startedAtMillis;
   private final Set<String> loggedProblems = new HashSet<>();
@@ -150,6 +171,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private long nextSearchMillis = Long.MIN_VALUE;
   private boolean hasListened; // The cluster has responded, or has had enough time to.
   private boolean serving;
+  private SettingsPhase settingsPhase = SettingsPhase.FETCHING;
   private boolean hasFormed;
   private long admitter; // The uid of the actor system that was last asked to admit this one.
   private MemberStage loggedStage = MemberStage.OUTSIDE;
@@ -163,7 +185,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
    * share.
    *
    * @param random draws the id and the signing secret of a new ring, so it must be secure
-   * @param readiness is notified whether this node has a ring and may serve
+   * @param readiness is notified whether this node has a ring and the settings, and may serve
    * @param end terminates the actor system; called at most once
    */
   public record Setup(
@@ -175,6 +197,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       JoinTimeouts times,
       ActorRef<Object> replicator,
       DataDirectory data,
+      SettingsFile settingsFile,
+      ActorRef<SettingsKeeper.Command> settingsKeeper,
       AtomicReference<ClusterView> board,
       ActorRef<Readiness> readiness,
       Consumer<ExitReason> end) {}
@@ -201,6 +225,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     this.secrets = data.secrets();
     this.knownPeers = new PeerDirectory(self.node(), data.peers());
     this.probes = new PeerProbes(gossip, settings.seeds(), knownPeers);
+    this.exchange = new SettingsExchange(self.node(), gossip, setup.settingsFile(), setup.random());
     this.founders = Founders.of(settings);
     if (self.roles().foundsAlone() && RingState.membersOf(state).size() > 1) {
       context
@@ -228,6 +253,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         .onMessage(Ping.class, this::onPing)
         .onMessage(Pong.class, this::onPong)
         .onMessage(DigestsChanged.class, this::onDigestsChanged)
+        .onMessage(SettingsRequested.class, this::onSettingsRequested)
+        .onMessage(
+            SettingsReceived.class, part -> exchange.receive(part.response()) ? refresh() : this)
+        .onMessageEquals(SettingsApplied.INSTANCE, this::onSettingsApplied)
         .onMessage(RingUpdated.class, this::onRingIs)
         .onMessageEquals(Settled.INSTANCE, this::onSettled)
         .onMessage(RegisterRingActors.class, this::onInform)
@@ -298,7 +327,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (isSearch) {
       nextSearchMillis = now + setup.times().searchEvery();
     }
-    probes.askAll(own(), watch.liveMembers(), isSearch, now);
+    // The responses drive the fetch of the settings, so until then Pekko's members are probed too.
+    boolean isFetching = settingsPhase == SettingsPhase.FETCHING;
+    probes.askAll(own(), isFetching ? List.of() : watch.liveMembers(), isSearch, now);
   }
 
   private Behavior<Command> onProbe(Probe message) {
@@ -379,6 +410,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (serving && !mismatch.isEmpty() && from.hasRing() && isNewProblem(mismatch)) {
       getContext().getLog().error("Found another cluster: {}", mismatch);
     }
+    if (settingsPhase == SettingsPhase.FETCHING && Refusals.accepts(own(), from)) {
+      exchange.request(from, response.nonce(), now);
+    }
     // A starting node's claim to its id must not spread, because the id may turn out to be in use.
     if (!ended
         && serving
@@ -406,6 +440,40 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     return this;
   }
 
+  // Settings
+
+  private Behavior<Command> onSettingsRequested(SettingsRequested message) {
+    exchange.respond(message.request(), own());
+    return this;
+  }
+
+  /**
+   * Puts the fetched settings into effect once nothing else keeps this node from serving. Only the
+   * peers that respond are awaited, so a node that has served before also starts alone.
+   */
+  private Readiness catchUpWithSettings(List<NodeId> awaited) {
+    if (settingsPhase == SettingsPhase.FETCHING) {
+      Ring ring = state.orElseThrow().ring();
+      if (!awaited.isEmpty()) {
+        return Readiness.not("waiting for the settings from the nodes " + awaited);
+      } else if (!setup.data().hasMadeRanges() && !exchange.isIncludedInChanges(ring)) {
+        return Readiness.not("waiting until a node that owns a range knows this new member");
+      }
+      settingsPhase = SettingsPhase.APPLYING;
+      ActorRef<Done> replyTo =
+          getContext().messageAdapter(Done.class, done -> SettingsApplied.INSTANCE);
+      setup.settingsKeeper().tell(new SettingsKeeper.CatchUp(exchange.finish(ring), replyTo));
+    }
+    return settingsPhase == SettingsPhase.IN_EFFECT
+        ? Readiness.READY
+        : Readiness.not("applying the settings");
+  }
+
+  private Behavior<Command> onSettingsApplied() {
+    settingsPhase = SettingsPhase.IN_EFFECT;
+    return refresh();
+  }
+
   // Views and readiness
 
   /** Draws all conclusions from the current members, responses and ring. */
@@ -428,36 +496,36 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     boolean mayProceed = hasListened && !ended && !plan.isIdHeldElsewhere();
     if (!serving && mayProceed && own().hasRing() && !plan.awaitsAdmission()) {
       serving = true;
-      // The next responses bring the ring and the settings, while the node is still opening its
-      // data.
+      // The next responses start the exchange of the ring.
       getContext().getSelf().tell(Tick.INSTANCE);
     }
 
     MemberDirectory members = watch.directory();
     keepAddresses(members, plan.peers());
     updateStatus();
+    List<NodeId> awaited = exchange.awaited(plan.peers());
     publish(
         members,
         new RingBootstrap.MembershipUpdate(
             serving || mayProceed ? members : MemberDirectory.EMPTY,
             plan.ringHolders(),
+            state.isEmpty() && awaited.isEmpty() ? exchange.completeByRing() : Map.of(),
             state,
             secrets,
             ringExists));
     boolean isStarting = !serving && (!mayProceed || own().hasRing() || plan.peers().isEmpty());
-    setup
-        .readiness()
-        .tell(
-            own().removed().containsKey(self.node())
-                ? Readiness.not("this node has left the ring and is stopping")
-                : Readiness.ofMembership(
-                    isStarting,
-                    members,
-                    own().hasRing(),
-                    settled,
-                    ringExists,
-                    founders,
-                    probes.candidates()));
+    Readiness readiness =
+        own().removed().containsKey(self.node())
+            ? Readiness.not("this node has left the ring and is stopping")
+            : Readiness.ofMembership(
+                isStarting,
+                members,
+                own().hasRing(),
+                settled,
+                ringExists,
+                founders,
+                probes.candidates());
+    setup.readiness().tell(readiness.ready() ? catchUpWithSettings(awaited) : readiness);
     return this;
   }
 

@@ -63,7 +63,8 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
   /**
    * Asks a node to merge a value.
    *
-   * @param write identifies the update that awaits the response; 0 after a comparison
+   * @param write identifies the update that awaits the response; 0 after a comparison, and negative
+   *     in a fetch of {@link SettingsExchange}
    */
   public record Share(long write, Copy copy) implements Command, RemoteMessage {}
 
@@ -118,6 +119,14 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
         .onMessage(Start.class, this::onStart)
         .onMessage(Replicator.Changed.class, changed -> onChanged((Replicator.Changed<?>) changed))
         .onMessage(Compare.class, this::onCompare)
+        .onMessage(
+            Share.class,
+            share -> share.write() < 0,
+            share -> forward(new Membership.SettingsRequested(share)))
+        .onMessage(
+            Shared.class,
+            shared -> shared.write() < 0,
+            shared -> forward(new Membership.SettingsReceived(shared)))
         .onMessage(Share.class, this::onShare)
         .onMessage(Shared.class, this::onShared)
         .onMessage(Replicator.Command.class, this::onCommand)
@@ -157,6 +166,13 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
       if (!Objects.equals(digests.get(key), peer.digests().get(key))) {
         gossip.send(peer.at(), NAME, new Share(0, copyOf(key)));
       }
+    }
+    return this;
+  }
+
+  private Behavior<Object> forward(Membership.Command command) {
+    if (membership != null) {
+      membership.tell(command);
     }
     return this;
   }

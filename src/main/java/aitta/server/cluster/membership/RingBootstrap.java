@@ -12,11 +12,13 @@ import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.RemoteMessage;
 import aitta.server.cluster.membership.view.RingState;
+import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -94,11 +96,13 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
    *
    * @param members empty while this node may neither fetch a ring nor vote
    * @param holders the addresses of the nodes that have a ring to fetch
+   * @param settings the complete settings that this node has received, by the id of their ring
    * @param ringExists whether any node of this cluster has ever reported a ring
    */
   public record MembershipUpdate(
       MemberDirectory members,
       List<HostPort> holders,
+      Map<String, SettingsTable> settings,
       Optional<RingState> ring,
       List<byte[]> secrets,
       boolean ringExists)
@@ -120,6 +124,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
 
   private MemberDirectory members = MemberDirectory.EMPTY;
   private List<HostPort> holders = List.of();
+  private Map<String, SettingsTable> settings = Map.of();
   private Optional<RingState> ring = Optional.empty();
   private List<byte[]> secrets = List.of();
   private boolean ringExists;
@@ -183,6 +188,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   private Behavior<Command> onSurroundings(MembershipUpdate message) {
     members = message.members();
     holders = message.holders();
+    settings = message.settings();
     ringExists = message.ringExists();
     // Ignore an update without a ring, because this actor may have obtained the ring before the
     // Membership actor learns of it.
@@ -336,11 +342,13 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
         new RingState(
             Objects.requireNonNull(proposal).ring(), DirectoryClaims.NONE, FeatureLevel.NEWEST),
         proposal.secrets(),
+        SettingsTable.EMPTY,
         false);
   }
 
-  private void adopt(RingState given, List<byte[]> itsSecrets, boolean taken) {
-    keeper.tell(new RingKeeper.Adopt(given, itsSecrets, taken, adopted));
+  private void adopt(
+      RingState given, List<byte[]> itsSecrets, SettingsTable itsSettings, boolean taken) {
+    keeper.tell(new RingKeeper.Adopt(given, itsSecrets, itsSettings, taken, adopted));
   }
 
   private Behavior<Command> onHandOut(DeliverRing message) {
@@ -355,13 +363,19 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
       return this;
     }
     boolean votedForIt = vote.isPresent() && vote.get().ring().equals(given.id());
+    // A ring that its founders are still storing has no settings yet.
+    SettingsTable itsSettings =
+        votedForIt && !message.settled() ? SettingsTable.EMPTY : settings.get(given.id());
+    if (itsSettings == null) {
+      return this; // This actor asks for the ring again when the settings have arrived.
+    }
     waitingForKept.add(message.at());
     if (given.members().containsKey(self.node())) {
-      adopt(message.given(), message.secrets(), !votedForIt);
+      adopt(message.given(), message.secrets(), itsSettings, !votedForIt);
     } else {
       getContext().getLog().info("Joining ring {} of {}", given.id(), given.members().keySet());
       RingState joined = message.given().with(given.withMember(self.asRingMember()));
-      adopt(joined, message.secrets(), true);
+      adopt(joined, message.secrets(), itsSettings, true);
     }
     if (message.settled()) {
       settle();

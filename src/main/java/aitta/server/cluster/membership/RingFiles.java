@@ -5,6 +5,8 @@ import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.view.RingState;
+import aitta.server.cluster.settings.SettingsFile;
+import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.support.clock.NodeClock;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,12 +27,15 @@ final class RingFiles {
 
   private final NodeId self;
   private final DataDirectory directory;
+  private final SettingsFile settings;
   private final NodeClock clock;
   private List<byte[]> secrets;
 
-  RingFiles(NodeId self, DataDirectory directory, NodeClock clock) throws IOException {
+  RingFiles(NodeId self, DataDirectory directory, SettingsFile settings, NodeClock clock)
+      throws IOException {
     this.self = self;
     this.directory = directory;
+    this.settings = settings;
     this.clock = clock;
     this.secrets = directory.secrets();
   }
@@ -67,9 +72,12 @@ final class RingFiles {
    *     must catch up
    * @return the ring, with the claim that this data directory holds this node's id
    */
-  RingState adopt(RingState given, List<byte[]> itsSecrets, boolean taken) throws IOException {
-    // The order of these writes matters. A crash must not leave a ring without its secrets, or an
-    // empty directory that is assumed to hold all of the node's data.
+  RingState adopt(
+      RingState given, List<byte[]> itsSecrets, SettingsTable itsSettings, boolean taken)
+      throws IOException {
+    // The order of these writes matters. A crash must not leave a ring without its settings and
+    // secrets, or an empty directory that is assumed to hold all of the node's data.
+    settings.merge(itsSettings);
     directory.keepSecrets(itsSecrets);
     secrets = itsSecrets;
     if (taken) {

@@ -10,6 +10,7 @@ import aitta.server.cluster.membership.directory.KnownPeer;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.RingState;
+import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.support.concurrent.ReplicatorClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,12 +49,18 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   public sealed interface Command {}
 
   /**
-   * Gives a ring to a node that has none. The ring is stored on disk before the response is sent.
+   * Gives a ring and its settings to a node that has none. Both are stored on disk before the
+   * response is sent.
    *
    * @param taken whether the ring held data before this node joined it, so that the node's replicas
    *     must catch up
    */
-  record Adopt(RingState given, List<byte[]> secrets, boolean taken, ActorRef<Adopted> replyTo)
+  record Adopt(
+      RingState given,
+      List<byte[]> secrets,
+      SettingsTable settings,
+      boolean taken,
+      ActorRef<Adopted> replyTo)
       implements Command {}
 
   /**
@@ -183,7 +190,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     this.directory = setup.data();
     this.membership = membership;
     this.timers = timers;
-    this.files = new RingFiles(self, directory, setup.clock());
+    this.files = new RingFiles(self, directory, setup.settingsFile(), setup.clock());
     this.replicator =
         new ReplicatorClient<>(context, setup.replicator().narrow(), RingRegistry.EMPTY);
     replicator.subscribe(RingRegistry.KEY, Gossiped::new);
@@ -231,7 +238,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
         endOvertaken(given.id());
         return this;
       }
-      state = files.adopt(message.given(), message.secrets(), message.taken());
+      state = files.adopt(message.given(), message.secrets(), message.settings(), message.taken());
     } catch (IOException e) {
       getContext().getLog().error("Cannot store ring {}", given.id(), e);
       message.replyTo().tell(new Adopted(message.given(), e.toString()));
@@ -454,12 +461,16 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     if (joined.equals(state) || !storeLevel(joined.level())) {
       return false;
     }
+    boolean hasNewMember =
+        !state.ring().members().keySet().containsAll(joined.ring().members().keySet());
     state = joined;
-    tellMembership();
     unsaved = true;
-    if (!timers.isTimerActive(Save.INSTANCE)) {
+    if (hasNewMember) {
+      onSave(); // A new member serves once this node reports it, so a crash must not undo that.
+    } else if (!timers.isTimerActive(Save.INSTANCE)) {
       timers.startSingleTimer(Save.INSTANCE, Save.INSTANCE, COALESCE);
     }
+    tellMembership();
     return true;
   }
 

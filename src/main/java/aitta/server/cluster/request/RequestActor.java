@@ -227,9 +227,35 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   }
 
   private Behavior<Command> onFromNode(FromNode message) {
+    if (message.reply() instanceof PeerMessage.Refused refused
+        && refused.reason() == PeerMessage.Reason.OTHER_CONSISTENCY) {
+      return onOtherConsistency(refused);
+    }
     return deliver(
         message.reply().id(),
         coordinator -> coordinator.onResponse(message.from(), message.reply()));
+  }
+
+  /**
+   * Fails a request at once if a node disputes the consistency of its bucket. The request must not
+   * continue on other nodes, such as this node as a fallback, because they may be outdated too.
+   */
+  private Behavior<Command> onOtherConsistency(PeerMessage.Refused refused) {
+    RunningRequest request = byOpenId.get(refused.id());
+    if (request != null) {
+      String detail =
+          refused.detail()
+              + " than on node "
+              + setup.peers().self()
+              + "; retry when they have exchanged their settings. A write may still take effect";
+      advance(
+          request,
+          any -> {
+            request.answer(new Outcome.QuorumNotMet(1, 0, detail));
+            return Coordinator.ENDED;
+          });
+    }
+    return Behaviors.same();
   }
 
   private Behavior<Command> onFromLocalActor(FromLocalActor message) {

@@ -141,10 +141,15 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
     return strong() ? 0 : nowMillis;
   }
 
+  /** Returns whether all keys are stored in one range while the bucket is strong. */
+  public boolean together() {
+    return (boolean) required(BucketProperty.TOGETHER);
+  }
+
   /** Returns how the bucket's keys are distributed over the ring. */
   public Spread spread() {
-    boolean isTogether = (boolean) required(BucketProperty.TOGETHER);
-    return !strong() ? Spread.APART : isTogether ? Spread.TOGETHER : Spread.BY_TAG;
+
+    return !strong() ? Spread.APART : together() ? Spread.TOGETHER : Spread.BY_TAG;
   }
 
   /** Returns all properties by name, with their JSON values. */

@@ -1,5 +1,6 @@
 package aitta.server.cluster.settings;
 
+import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.Map;
@@ -44,11 +45,12 @@ public record BucketRegistry(
    *     nothing was changed
    */
   public CompletionStage<BucketProperties> change(String bucket, BucketUpdate change) {
-    return AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(
-            keeper,
-            replyTo -> new SettingsKeeper.Change(bucket, change.changes(), replyTo),
-            timeFactor.dilate(TIMEOUT),
-            system.scheduler())
+    return Stages.direct(
+            AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(
+                keeper,
+                replyTo -> new SettingsKeeper.Change(bucket, change.changes(), replyTo),
+                timeFactor.dilate(TIMEOUT),
+                system.scheduler()))
         .thenApply(texts -> BucketProperties.of(bucket, BucketProperties.of(texts)));
   }
 
@@ -58,10 +60,11 @@ public record BucketRegistry(
    * @return this node's settings for the bucket, once they are on disk and in effect
    */
   public CompletionStage<SettingsTable> merge(String bucket, SettingsTable received) {
-    return AskPattern.<SettingsKeeper.Command, SettingsTable>askWithStatus(
-        keeper,
-        replyTo -> new SettingsKeeper.Merge(bucket, received, replyTo),
-        timeFactor.dilate(TIMEOUT),
-        system.scheduler());
+    return Stages.direct(
+        AskPattern.<SettingsKeeper.Command, SettingsTable>askWithStatus(
+            keeper,
+            replyTo -> new SettingsKeeper.Merge(bucket, received, replyTo),
+            timeFactor.dilate(TIMEOUT),
+            system.scheduler()));
   }
 }

@@ -2,7 +2,9 @@ package aitta.server.cluster.settings;
 
 import aitta.api.BucketProperty;
 import aitta.core.model.NodeId;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -61,5 +63,21 @@ public record BucketUpdate(Map<String, String> changes) {
         .map(Map.Entry::getKey)
         .findFirst()
         .orElse(null);
+  }
+
+  /**
+   * Returns a copy that omits {@code consistency} and {@code together} if they already have the
+   * requested values. Storing them again would overwrite a change that this node has not received,
+   * and would thereby hide all keys of the bucket.
+   */
+  public BucketUpdate withoutUnchangedPlacement(BucketProperties current) {
+    BucketProperties wanted = BucketProperties.of(changes);
+    Map<String, String> rest = new TreeMap<>(changes);
+    for (BucketProperty one : List.of(BucketProperty.CONSISTENCY, BucketProperty.TOGETHER)) {
+      if (Objects.equals(wanted.get(one), current.get(one))) {
+        rest.remove(one.label());
+      }
+    }
+    return new BucketUpdate(rest);
   }
 }

@@ -1,8 +1,6 @@
 package aitta.server.cluster.settings;
 
-import aitta.core.codec.MalformedException;
 import aitta.core.version.HybridTime;
-import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.support.concurrent.ReplicatorClient;
 import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
@@ -12,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -85,6 +84,14 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
       String scope, SettingsTable received, ActorRef<StatusReply<SettingsTable>> replyTo)
       implements Command {}
 
+  /**
+   * Merges the settings that a starting node has fetched from its peers.
+   *
+   * @param replyTo is notified once these and the stored settings are in effect. A failure to store
+   *     them is retried later, so that a node with a full disk can start
+   */
+  public record CatchUp(SettingsTable received, ActorRef<Done> replyTo) implements Command {}
+
   private record Learned(Replicator.GetResponse<SettingsTable> response, Change change)
       implements Command {}
 
@@ -124,7 +131,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
    * @param pushFactor extends the time for which a change waits for the other nodes
    */
   public record Setup(
-      DataDirectory directory,
+      SettingsFile file,
       ActorRef<Replicator.Command> replicator,
       Listener listener,
       InstantSource clock,
@@ -137,13 +144,13 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
         context -> Behaviors.withTimers(timers -> new SettingsKeeper(context, timers, setup)));
   }
 
-  private SettingsKeeper(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup)
-      throws IOException {
+  private SettingsKeeper(
+      ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
     super(context);
     this.setup = setup;
     context.setLoggerName(SettingsKeeper.class);
     this.timers = timers;
-    this.table = load();
+    this.table = setup.file().table();
     this.replicator = new ReplicatorClient<>(context, setup.replicator(), SettingsTable.EMPTY);
     table.scopes().forEach(this::adopt);
     for (int part = 0; part < SettingsTable.PARTS; part++) {
@@ -152,25 +159,16 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     }
   }
 
-  /** Returns the keys under which the settings are replicated. */
+  /** Returns the keys under which the settings are replicated, in the order of the partitions. */
   public static List<Key<SettingsTable>> keys() {
     return IntStream.range(0, SettingsTable.PARTS)
         .<Key<SettingsTable>>mapToObj(PartKey::new)
         .toList();
   }
 
-  private SettingsTable load() throws IOException {
-    byte[] saved = setup.directory().settings().orElse(null);
-    try {
-      return saved == null ? SettingsTable.EMPTY : SettingsTable.of(saved);
-    } catch (MalformedException e) {
-      throw setup.directory().settingsDamaged(e);
-    }
-  }
-
   /**
-   * Publishes the settings that were loaded from disk to Distributed Data, for one of the {@link
-   * SettingsTable#PARTS} partitions.
+   * Publishes this node's settings to Distributed Data, for one of the {@link SettingsTable#PARTS}
+   * partitions.
    */
   private void restore(int part) {
     SettingsTable saved = table.part(part);
@@ -188,6 +186,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     return newReceiveBuilder()
         .onMessage(Change.class, this::onChange)
         .onMessage(Merge.class, this::onMerge)
+        .onMessage(CatchUp.class, this::onCatchUp)
         .onMessage(Learned.class, this::onLearned)
         .onMessage(Pushed.class, this::onPushed)
         .onMessage(Changed.class, this::onChanged)
@@ -218,6 +217,16 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     } catch (IOException e) {
       message.replyTo().tell(StatusReply.error(e));
     }
+    return this;
+  }
+
+  private Behavior<Command> onCatchUp(CatchUp message) {
+    learn(message.received());
+    if (unsaved) {
+      onSave();
+    }
+    IntStream.range(0, SettingsTable.PARTS).forEach(this::restore);
+    message.replyTo().tell(Done.getInstance());
     return this;
   }
 
@@ -343,7 +352,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   }
 
   private void save() throws IOException {
-    setup.directory().keepSettings(table.toBytes());
+    setup.file().merge(table);
     unsaved = false;
   }
 }

@@ -121,7 +121,7 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
    * Returns a table with only the scopes (buckets or cluster-wide settings) that hash to the given
    * partition.
    */
-  SettingsTable part(int part) {
+  public SettingsTable part(int part) {
     SortedMap<String, SortedMap<String, Entry>> some = new TreeMap<>(scopes);
     some.keySet().removeIf(scope -> partOf(scope) != part);
     return new SettingsTable(some);

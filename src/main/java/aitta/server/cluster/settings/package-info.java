@@ -5,6 +5,8 @@
  * <p>Invariants:
  *
  * <ul>
+ *   <li>A node stores the settings before its first ring. At each start, it fetches the settings of
+ *       the peers that respond before it opens its data.
  *   <li>A change is applied or rejected atomically.
  *   <li>A change is on the disk of the node that accepted it before it is acknowledged. Other nodes
  *       receive it within seconds, or when they come back.

@@ -33,4 +33,7 @@ public interface HintTargets {
    * accepts no more hints.
    */
   boolean mayStop();
+
+  /** Returns whether the bucket is strong, according to the settings of this node. */
+  boolean isStrong(String bucket);
 }

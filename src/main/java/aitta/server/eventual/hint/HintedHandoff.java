@@ -401,8 +401,20 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     if (sent != null && isAccepted) {
       setup.statistics().delivered(message.target());
       delete(sent.id(), sent.siblings(), false);
+    } else if (sent != null && isObsolete(sent.id(), message.reply())) {
+      delete(sent.id(), sent.siblings(), false);
     }
     return resumeDelivery(message.target());
+  }
+
+  /**
+   * Returns whether this node and the recipient agree that the hint's bucket has become strong. The
+   * bucket was empty on all owners then, so a hinted tombstone has nothing left to delete.
+   */
+  private boolean isObsolete(HintId hint, PeerMessage.PeerResponse reply) {
+    return reply instanceof PeerMessage.Refused refused
+        && refused.reason() == PeerMessage.Reason.OTHER_CONSISTENCY
+        && setup.targets().isStrong(hint.key().bucket());
   }
 
   /**

@@ -2,18 +2,19 @@ package aitta.server.eventual.hint;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
-import aitta.core.ring.Route;
 import aitta.server.cluster.handoff.Decommission;
+import aitta.server.cluster.membership.view.RouteTable;
 import java.util.List;
 
 /** Implements {@link HintTargets} with this node's current view of the ring. */
 public class RingTargets implements HintTargets {
   private final Owners owners;
-  private final Route.Routes routes;
+  private final RouteTable routes;
 
-  public RingTargets(Owners owners, Route.Routes routes) {
+  public RingTargets(Owners owners, RouteTable routes) {
     this.owners = owners;
     this.routes = routes;
   }
@@ -48,5 +49,10 @@ public class RingTargets implements HintTargets {
   @Override
   public boolean mayStop() {
     return Decommission.isDecommissioned(owners.ring(), owners.self());
+  }
+
+  @Override
+  public boolean isStrong(String bucket) {
+    return routes.spreadOf(bucket) != Spread.APART;
   }
 }

@@ -7,6 +7,7 @@ import aitta.core.request.ListOutcome;
 import aitta.core.request.ListRequest;
 import aitta.core.request.ListRequest.Show;
 import aitta.server.cluster.control.ControlPlane;
+import aitta.server.cluster.control.ControlRequests;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketNotEmptyException;
 import aitta.server.cluster.settings.BucketProperties;
@@ -28,6 +29,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Switches an empty bucket between eventual and strong consistency.
@@ -48,6 +51,10 @@ import java.util.function.Supplier;
  * checks all nodes for hints first and all owners for keys afterwards, so that a hint delivered in
  * between is found on its owner. Hints are checked only after all nodes have closed the bucket,
  * because A may receive a hint from B until B has closed the bucket.
+ *
+ * <p>The driver may not have heard of a node that has just joined. A node therefore confirms the
+ * marker only if the driver has asked all members that this node knows. A new member serves only
+ * after it has fetched the settings from a node that knows it, so it cannot miss the marker.
  */
 public final class ConsistencyChange {
   /** The result of checking whether a bucket contains keys. */
@@ -71,13 +78,16 @@ public final class ConsistencyChange {
   private static final String HINTS = "hints-of-bucket";
   private static final String DONE = "\"done\"";
   private static final String HINTED = "\"hinted\"";
+  private static final String UNCONFIRMED = "\"unconfirmed\"";
   private static final String NOT_LISTED = "the bucket could not be listed completely";
   private static final String ANOTHER =
       "another consistency change of this bucket is still in progress";
 
   private final NodeId self;
   private final BucketRegistry buckets;
-  private final ControlPlane control;
+  private final ControlRequests control;
+  private final Supplier<CompletionStage<Void>> settled;
+  private final Function<String, CompletionStage<Boolean>> hints;
   private final Function<ListRequest, CompletionStage<ListOutcome>> list;
   private final Duration stepTimeout;
 
@@ -85,7 +95,7 @@ public final class ConsistencyChange {
   private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
   /**
-   * Creates the service and registers its handlers with the control plane.
+   * Creates the service.
    *
    * @param settled completes once all in-flight requests on this node have finished
    * @param hints reports whether this node's hints may contain live versions of a bucket
@@ -94,7 +104,7 @@ public final class ConsistencyChange {
   public ConsistencyChange(
       NodeId self,
       BucketRegistry buckets,
-      ControlPlane control,
+      ControlRequests control,
       Supplier<CompletionStage<Void>> settled,
       Function<String, CompletionStage<Boolean>> hints,
       Function<ListRequest, CompletionStage<ListOutcome>> list,
@@ -103,13 +113,27 @@ public final class ConsistencyChange {
     this.buckets = buckets;
     this.control = control;
     this.list = list;
+    this.settled = settled;
+    this.hints = hints;
     this.stepTimeout = stepTimeout;
-    control.on(SHARE, this::onShared);
-    control.on(
+  }
+
+  /** Registers the handlers with which this node takes part in the changes of any driver. */
+  public void registerWith(ControlPlane plane) {
+    plane.on(SHARE, this::onShared);
+    plane.on(
         CLOSE,
         document ->
-            onShared(document).thenCompose(spread -> settled.get().thenApply(all -> spread)));
-    control.on(HINTS, bucket -> hints.apply(bucket).thenApply(may -> may ? HINTED : DONE));
+            onShared(document)
+                .thenApply(spread -> namesAllMembers(document) ? spread : UNCONFIRMED)
+                .thenCompose(spread -> settled.get().thenApply(all -> spread)));
+    // A node that has lost the marker with its disk may be serving the bucket again.
+    plane.on(
+        HINTS,
+        bucket ->
+            buckets.isClosed(bucket)
+                ? hints.apply(bucket).thenApply(may -> may ? HINTED : DONE)
+                : CompletableFuture.completedStage(UNCONFIRMED));
   }
 
   /**
@@ -127,7 +151,8 @@ public final class ConsistencyChange {
     BucketProperties next = BucketProperties.of(bucket, BucketProperties.of(after));
     return buckets.isClosed(bucket)
         || next.strong() != before.strong()
-        || next.spread() != before.spread();
+        || next.spread() != before.spread()
+        || next.together() && !before.together();
   }
 
   /**
@@ -137,7 +162,7 @@ public final class ConsistencyChange {
    */
   public CompletionStage<NodeReply<BucketProperties>> run(String bucket, BucketUpdate change) {
     List<NodeId> unreachable =
-        control.members().stream().filter(node -> !control.isReachable(node)).sorted().toList();
+        members().stream().filter(node -> !control.isReachable(node)).toList();
     if (!unreachable.isEmpty()) {
       return notReady("the nodes " + unreachable + " cannot be reached");
     }
@@ -173,11 +198,15 @@ public final class ConsistencyChange {
         .thenCompose(
             unconfirmed ->
                 unconfirmed.isEmpty()
-                    ? broadcast(HINTS, bucket, DONE)
+                    ? broadcast(members(), HINTS, bucket, DONE)
                         .thenCompose(hinted -> whileClosed(bucket, change, hinted))
                     : open(bucket, self)
                         .thenCompose(
-                            all -> notReady("the nodes " + unconfirmed + " did not respond")));
+                            all ->
+                                notReady(
+                                    "the nodes "
+                                        + unconfirmed
+                                        + " did not respond, or know of a node that is joining")));
   }
 
   /**
@@ -294,13 +323,17 @@ public final class ConsistencyChange {
    *     consistency
    */
   private CompletionStage<List<NodeId>> share(String topic, String bucket) {
+    List<NodeId> asked = members();
+    String names = asked.stream().map(NodeId::value).collect(Collectors.joining(" "));
     return buckets
         .merge(bucket, SettingsTable.EMPTY)
         .thenCompose(
             own ->
                 broadcast(
+                    asked,
                     topic,
-                    bucket + '\n' + Base64.getEncoder().encodeToString(own.toBytes()),
+                    String.join(
+                        "\n", bucket, Base64.getEncoder().encodeToString(own.toBytes()), names),
                     spreadIn(own, bucket)));
   }
 
@@ -313,6 +346,20 @@ public final class ConsistencyChange {
     return buckets
         .merge(lines[0], SettingsTable.of(Base64.getDecoder().decode(lines[1])))
         .thenApply(own -> spreadIn(own, lines[0]));
+  }
+
+  /**
+   * Returns whether a request of {@link #share} went to all members that this node knows. Release
+   * 2.0.0 does not name the receivers.
+   */
+  private boolean namesAllMembers(String document) {
+    String[] lines = document.split("\n");
+    return lines.length < 3
+        || Stream.of(lines[2].split(" ")).map(NodeId::new).toList().containsAll(members());
+  }
+
+  private List<NodeId> members() {
+    return control.members().stream().sorted().toList();
   }
 
   /**
@@ -386,12 +433,11 @@ public final class ConsistencyChange {
                 .formatted(BucketProperty.CONSISTENCY.label(), obstacle)));
   }
 
-  /**
-   * Sends a request to all nodes, and returns the nodes that did not send the expected response.
-   */
-  private CompletionStage<List<NodeId>> broadcast(String topic, String document, String expected) {
+  /** Sends a request to some nodes, and returns those that did not send the expected response. */
+  private CompletionStage<List<NodeId>> broadcast(
+      List<NodeId> asked, String topic, String document, String expected) {
     int millis = (int) stepTimeout.toMillis();
-    List<NodeId> asked = control.members().stream().sorted().toList();
+
     return Stages.fanOut(asked, node -> control.ask(node, topic, document, millis))
         .thenApply(
             answers -> asked.stream().filter(node -> !expected.equals(answers.get(node))).toList());

@@ -44,7 +44,7 @@ class BucketRegistryTest {
   @BeforeEach
   void start() throws IOException {
     directory = DataDirectory.open(home, new NodeId("n1"), "test");
-    directory.keepSettings(tableOf(1, SettingsKeeper.MAX_BUCKETS).toBytes());
+    directory.keepSettings(BucketSamples.tableOf(1, SettingsKeeper.MAX_BUCKETS).toBytes());
     kit =
         ActorTestKit.create(
             ConfigFactory.parseString(ALONE)
@@ -57,7 +57,7 @@ class BucketRegistryTest {
             kit.spawn(
                 SettingsKeeper.create(
                     new SettingsKeeper.Setup(
-                        directory,
+                        SettingsFile.read(directory),
                         DistributedData.get(kit.system()).replicator(),
                         snapshot::publish,
                         Clock.systemUTC(),
@@ -65,18 +65,6 @@ class BucketRegistryTest {
                         () -> TimeFactor.ONE))),
             snapshot,
             TestLimits.FACTOR);
-  }
-
-  /**
-   * Returns a table with custom properties for the buckets numbered from {@code first} (inclusive)
-   * to {@code end} (exclusive).
-   */
-  private static SettingsTable tableOf(int first, int end) {
-    if (end - first == 1) {
-      return SettingsTable.EMPTY.with("b" + first, Map.of("r", "one"), 1);
-    }
-    int middle = (first + end) / 2;
-    return tableOf(first, middle).mergeData(tableOf(middle, end));
   }
 
   @AfterEach

@@ -32,4 +32,16 @@ public final class BucketSamples {
     texts.putAll(change.changes());
     return BucketProperties.of(texts);
   }
+
+  /**
+   * Returns a table with custom properties for the buckets numbered from {@code first} (inclusive)
+   * to {@code end} (exclusive).
+   */
+  public static SettingsTable tableOf(int first, int end) {
+    if (end - first == 1) {
+      return SettingsTable.EMPTY.with("b" + first, Map.of("r", "one"), 1);
+    }
+    int middle = (first + end) / 2;
+    return tableOf(first, middle).mergeData(tableOf(middle, end));
+  }
 }

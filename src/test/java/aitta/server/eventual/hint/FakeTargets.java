@@ -32,7 +32,9 @@ public final class FakeTargets implements PeerTransport, HintTargets {
      */
     STORE_AND_WAIT,
     /** The node refuses the siblings. */
-    REFUSE
+    REFUSE,
+    /** The node refuses the siblings, because it takes their bucket for a strong one. */
+    REFUSE_AS_STRONG
   }
 
   private record Sent(NodeId to, EventualMessage.Store store) {}
@@ -46,6 +48,7 @@ public final class FakeTargets implements PeerTransport, HintTargets {
   private final Set<NodeId> full = new HashSet<>();
   private boolean leaving;
   private boolean hasLeft;
+  private boolean areBucketsStrong;
   private List<NodeId> owners = List.of(new NodeId("a"), new NodeId("b"));
   private NodeId formerMember;
   private boolean caughtUp = true;
@@ -131,6 +134,16 @@ public final class FakeTargets implements PeerTransport, HintTargets {
     return hasLeft;
   }
 
+  /** Simulates that the node under test learns that all buckets are strong. */
+  synchronized void makeBucketsStrong() {
+    areBucketsStrong = true;
+  }
+
+  @Override
+  public synchronized boolean isStrong(String bucket) {
+    return areBucketsStrong;
+  }
+
   /** Returns the hints that were handed over to a node. */
   synchronized Map<Key, Siblings> hintsOf(NodeId node) {
     return kept.getOrDefault(node, Map.of());
@@ -199,6 +212,8 @@ public final class FakeTargets implements PeerTransport, HintTargets {
     long id = message.store().id();
     if (responseMode == ResponseMode.REFUSE) {
       return new PeerMessage.Refused(id, PeerMessage.Reason.STARTING, "not yet");
+    } else if (responseMode == ResponseMode.REFUSE_AS_STRONG) {
+      return new PeerMessage.Refused(id, PeerMessage.Reason.OTHER_CONSISTENCY, "strong");
     }
     replicas
         .computeIfAbsent(message.to(), node -> new HashMap<>())

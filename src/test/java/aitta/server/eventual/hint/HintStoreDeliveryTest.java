@@ -172,6 +172,17 @@ class HintStoreDeliveryTest {
   }
 
   @Test
+  void hintIsDroppedOnlyOnceBothNodesKnowThatItsBucketHasBecomeStrong() {
+    targets.setResponseMode(ResponseMode.REFUSE_AS_STRONG);
+    storeMany(A);
+    targets.reach(A);
+    until(() -> targets.sent() >= 2 * HINTS);
+    assertThat(hints.counts()).isEqualTo(Map.of(A, (long) HINTS));
+    targets.makeBucketsStrong();
+    hints.awaitCounts(Map.of());
+  }
+
+  @Test
   void versionAddedToAHintDuringItsDeliveryIsAlsoDelivered() {
     targets.setResponseMode(ResponseMode.STORE_AND_WAIT);
     get(hints.store(key(0), set(0), A));

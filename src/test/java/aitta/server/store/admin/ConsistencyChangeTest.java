@@ -23,6 +23,7 @@ import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.BucketSnapshot;
 import aitta.server.cluster.settings.BucketUpdate;
+import aitta.server.cluster.settings.SettingsFile;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.store.admin.ConsistencyChange.Keys;
 import aitta.server.support.clock.NodeClock;
@@ -102,7 +103,7 @@ class ConsistencyChangeTest {
                 return true;
               },
               DirectRef::of);
-      Owners owners = new Owners(id, () -> ring, nodes::containsKey);
+      Owners owners = new Owners(id, () -> newerRings.getOrDefault(id, ring), nodes::containsKey);
       control = new ControlPlane(new SharedContext(clock, null, peers, owners), TimeFactor.ONE);
       BucketSnapshot snapshot = new BucketSnapshot();
       buckets =
@@ -111,7 +112,7 @@ class ConsistencyChangeTest {
               kit.spawn(
                   SettingsKeeper.create(
                       new SettingsKeeper.Setup(
-                          directory,
+                          SettingsFile.read(directory),
                           DistributedData.get(kit.system()).replicator(),
                           snapshot::publish,
                           Clock.systemUTC(),
@@ -133,6 +134,7 @@ class ConsistencyChangeTest {
               bucket -> CompletableFuture.completedStage(bucket.equals(hinted)),
               ConsistencyChangeTest.this::list,
               TestLimits.WAIT);
+      change.registerWith(control);
     }
 
     private void answer(
@@ -166,6 +168,7 @@ class ConsistencyChangeTest {
   private final Map<NodeId, Member> nodes = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> listing = new CompletableFuture<>();
   private volatile CompletableFuture<Void> listed = CompletableFuture.completedFuture(null);
+  private final Map<NodeId, Ring> newerRings = new ConcurrentHashMap<>();
   private volatile Ring ring = ringOf(A, B, C);
   private volatile ListOutcome whileOpen = new ListOutcome.Page(List.of(), null);
   // the key is listed only while the bucket is closed to requests
@@ -264,6 +267,25 @@ class ConsistencyChangeTest {
     listed.complete(null);
     assertThat(reply.join()).isInstanceOf(NodeReply.Given.class);
     assertOpenAndStrong();
+  }
+
+  @Test
+  void changeIsRefusedWhileAnotherNodeKnowsAMemberThatTheInitiatingNodeDoesNot() {
+    newerRings.put(B, ringOf(A, B, C, new NodeId("d")));
+    assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
+    assertOpenAndUnchanged();
+  }
+
+  @Test
+  void changeIsRefusedIfANodeLosesTheMarkerWithItsDisk() throws IOException {
+    Member wiped = restart(C, CUT_OFF);
+    nodes.get(B).settled = new CompletableFuture<>();
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrong();
+    wiped.closing.join();
+    wiped.buckets.snapshot().publish(bucket, Map.of());
+    nodes.get(B).settled.complete(null);
+    assertThat(reply.join()).isInstanceOf(NodeReply.NotReady.class);
+    assertOpenAndUnchanged();
   }
 
   @Test

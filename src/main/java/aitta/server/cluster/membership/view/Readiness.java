@@ -39,7 +39,7 @@ public record Readiness(boolean ready, String reason) {
       List<ObservedMember> present = members.present();
       return not(
           ringExists
-              ? "waiting for the ring of an existing cluster"
+              ? "waiting for the ring of an existing cluster, and for its settings"
               : founders
                   .obstacle(present)
                   .orElse(

@@ -65,6 +65,11 @@ public final class RouteTable implements Route.Routes {
     return routeOf(current.get(), range);
   }
 
+  /** Returns how the keys of a bucket are distributed over the ring. */
+  public Spread spreadOf(String bucket) {
+    return spreads.apply(bucket);
+  }
+
   /** Returns the routes of all ranges, ordered by range number. */
   public List<Route> all() {
     Table now = current.get();

@@ -189,6 +189,11 @@ public sealed interface PeerMessage {
      */
     STALLED,
     /** The request triggered a bug in the replica, and would do so again if it were resent. */
-    INTERNAL_ERROR
+    INTERNAL_ERROR,
+    /**
+     * The two nodes disagree on whether the bucket is strong, or on where its keys are stored. One
+     * of them has outdated settings.
+     */
+    OTHER_CONSISTENCY
   }
 }

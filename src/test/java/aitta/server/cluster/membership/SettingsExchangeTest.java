@@ -1,0 +1,108 @@
+package aitta.server.cluster.membership;
+
+import static aitta.server.cluster.membership.MembershipSamples.id;
+import static aitta.server.cluster.membership.MembershipSamples.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.view.NodeStatus;
+import aitta.server.cluster.settings.BucketSamples;
+import aitta.server.cluster.settings.SettingsFile;
+import aitta.server.cluster.settings.SettingsTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Node n1 joins the ring of n2 and n3, and fetches their settings. */
+class SettingsExchangeTest {
+  private static final SettingsTable SETTINGS = BucketSamples.tableOf(0, 100);
+  private static final NodeStatus UNAWARE = node(2).inRing("r", 2, 3).build();
+  private static final NodeStatus AWARE = node(2).inRing("r", 1, 2, 3).build();
+  private static final Ring RING =
+      Ring.create("r", List.of(member(2), member(3)), 16, 2)
+          .withMember(member(1))
+          .withMember(member(4));
+
+  private final FakeGossip gossip = new FakeGossip();
+  private DataDirectory directory;
+  private SettingsExchange joining;
+  private SettingsExchange holder;
+
+  private static RingMember member(int number) {
+    return new RingMember(id(number), "z", 1);
+  }
+
+  @BeforeEach
+  void start(@TempDir Path home) throws IOException {
+    directory = DataDirectory.open(home, id(2), "test");
+    SettingsFile.read(directory).merge(SETTINGS);
+    holder =
+        new SettingsExchange(id(2), gossip, SettingsFile.read(directory), new SplittableRandom(1));
+    joining =
+        new SettingsExchange(
+            id(1), gossip, SettingsFile.beforeJoin(directory), new SplittableRandom(1));
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    directory.close();
+  }
+
+  private <T> List<T> takeSent(Class<T> type) {
+    List<T> messages = gossip.sent.stream().map(sent -> type.cast(sent.message())).toList();
+    gossip.sent.clear();
+    return messages;
+  }
+
+  /** Lets a peer respond to a probe, and returns its responses to the requests that follow. */
+  private List<OutsiderReplicator.Shared> fetch(NodeStatus peer, long probedAtMillis) {
+    joining.request(peer, probedAtMillis, probedAtMillis + 100);
+    takeSent(OutsiderReplicator.Share.class).forEach(request -> holder.respond(request, peer));
+    return takeSent(OutsiderReplicator.Shared.class);
+  }
+
+  @Test
+  void lostPartitionIsRequestedAgainOnceALaterProbeHasOvertakenIt() {
+    fetch(UNAWARE, 0).stream().skip(1).forEach(joining::receive);
+    assertThat(joining.completeByRing()).isEmpty();
+    assertThat(joining.awaited(List.of(UNAWARE))).containsExactly(id(2));
+    assertThat(fetch(UNAWARE, 50)).isEmpty();
+    assertThat(fetch(UNAWARE, 150)).singleElement().matches(joining::receive);
+    assertThat(joining.awaited(List.of(UNAWARE))).isEmpty();
+    assertThat(joining.completeByRing()).containsEntry("r", SETTINGS);
+  }
+
+  @Test
+  void newMemberNeedsSettingsThatAnOwnerSentAfterItKnewTheMember() {
+    List<OutsiderReplicator.Shared> early = fetch(UNAWARE, 0);
+    early.forEach(joining::receive);
+    fetch(node(4).inRing("r", 1, 2, 3, 4).build(), 0).forEach(joining::receive);
+    assertThat(joining.isIncludedInChanges(RING)).isFalse();
+    List<OutsiderReplicator.Shared> late = fetch(AWARE, 500);
+    early.forEach(joining::receive);
+    assertThat(joining.isIncludedInChanges(RING)).isFalse();
+    late.forEach(joining::receive);
+    assertThat(joining.isIncludedInChanges(RING)).isTrue();
+  }
+
+  @Test
+  void nodeThatHasLostItsDiskDoesNotPassOffTheDefaultsAsItsSettings() {
+    joining.request(UNAWARE, 0, 0);
+    takeSent(OutsiderReplicator.Share.class)
+        .forEach(request -> holder.respond(request, node(2).inRing("").build()));
+    assertThat(gossip.sent).isEmpty();
+  }
+
+  @Test
+  void settingsOfAnotherClusterAreNotApplied() {
+    fetch(node(2).inRing("other", 2).build(), 0).forEach(joining::receive);
+    assertThat(joining.finish(RING)).isEqualTo(SettingsTable.EMPTY);
+  }
+}
