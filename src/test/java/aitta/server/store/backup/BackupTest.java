@@ -16,6 +16,7 @@ import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
@@ -124,6 +125,21 @@ class BackupTest {
     assertThat(n1.backup.status("monday").report().detail())
         .contains("restore it with release 1.1.0");
     assertThat(share.toFile().list()).containsExactly("backup.json");
+  }
+
+  @Test
+  void eventualVersionOfAKeyInAStrongBucketIsNotRestored() throws IOException {
+    Key other = Key.of("other", "rye");
+    n1.put(KEY, siblings(ONE));
+    n1.put(other, siblings(TWO));
+    n2.settings = BucketSamples.stored(KEY.bucket(), Map.of("consistency", "strong"));
+    save("monday");
+    try (SavedCluster cluster =
+        SavedCluster.open(Directories.of(backups.resolve("monday")), null)) {
+      List<String> warnings = new ArrayList<>();
+      assertThat(read(cluster, warnings)).containsOnlyKeys(other);
+      assertThat(warnings).singleElement().asString().contains(KEY.toString());
+    }
   }
 
   @Test

@@ -50,6 +50,8 @@ public final class SavedCluster implements AutoCloseable {
    */
   private final Map<String, Instant> newcomers = new TreeMap<>();
 
+  private @Nullable Map<String, BucketProperties> buckets; // It is decoded on first use.
+
   private SavedCluster() {}
 
   /**
@@ -248,8 +250,12 @@ public final class SavedCluster implements AutoCloseable {
   /** Returns the properties of the buckets that do not use the defaults. */
   public Map<String, BucketProperties> buckets() throws IOException {
     try {
-      return BucketSnapshot.of(shares.stream().map(share -> share.secrets().settings()).toList())
-          .properties();
+      if (buckets == null) {
+        buckets =
+            BucketSnapshot.of(shares.stream().map(share -> share.secrets().settings()).toList())
+                .properties();
+      }
+      return buckets;
     } catch (MalformedException e) {
       throw new BackupDamagedException("bucket properties are damaged: " + e.getMessage());
     }
@@ -278,6 +284,7 @@ public final class SavedCluster implements AutoCloseable {
   /**
    * Visits each key of a range once. A key of an eventual bucket has the merged siblings of all its
    * replicas and hints. A key of a strong bucket has its state in the newest Raft log of the range.
+   * Its eventual versions, which a node with outdated settings may have stored, are skipped.
    */
   public void visit(int range, Consumer<String> warnings, IOConsumer<Entry> visitor)
       throws IOException {
@@ -288,7 +295,14 @@ public final class SavedCluster implements AutoCloseable {
     SavedRows.visit(
         new SavedRange(replicas(SavedPosition.part(range, false)), warnings).rows(hints),
         RowNames::keyOf,
-        (key, siblings) -> visitor.accept(new Entry(key, siblings)));
+        (key, siblings) -> {
+          if (!buckets().getOrDefault(key.bucket(), BucketProperties.DEFAULT).strong()) {
+            visitor.accept(new Entry(key, siblings));
+          } else if (siblings.holdsValues()) {
+            warnings.accept(
+                "skipped an eventual version of " + key + ", because its bucket is strong");
+          }
+        });
     List<SavedReplica> strong = replicas(SavedPosition.part(range, true));
     long era = strong.stream().mapToLong(SavedReplica::era).max().orElse(0);
     // An owner that was given up may have a longer log. Release 1.1.0 saved no era.
