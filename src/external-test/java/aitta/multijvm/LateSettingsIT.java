@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @AcceptanceTest
 @Tag("external")
 class LateSettingsIT {
-  private static final String ONE_NODE = "?w=1&timeout=1s";
+  private static final String ONE_NODE = "?w=1&timeout=4s";
 
   @Test
   void neitherANewNorARestoredNodeTurnsAStrongBucketIntoAnEventualOne() {
@@ -57,7 +57,10 @@ class LateSettingsIT {
             .until(() -> added.logSinceStart().contains("opening the data"));
         links.cut();
         added.awaitReady();
-        added.client().put(Paths.key(bucket, "other") + ONE_NODE, "lost").expect(503);
+        added
+            .client()
+            .put(Paths.key(bucket, "other") + ONE_NODE, "lost", "Aitta-Context", "none")
+            .expect(503);
         assertThat(property(added, bucket, "consistency")).isEqualTo("strong");
         links.heal();
         assertThat(RingChecks.getWhenAvailable(added, key).expect(200).text()).isEqualTo("kept");

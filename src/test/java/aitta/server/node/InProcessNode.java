@@ -52,7 +52,7 @@ public final class InProcessNode implements AutoCloseable {
   private final Map<String, String> environment = new HashMap<>();
   private final Path home;
   private BiFunction<Settings, DataDirectory, Part> dataPlane =
-      (settings, directory) -> IdlePart.INSTANCE;
+      (settings, directory) -> new IdleDataPlane(context -> {});
   private String config = TestLimits.NODE_CONFIG + PEKKO;
   private long seedWaitMillis = 500;
   private NodeLoop loop;

@@ -24,11 +24,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -156,22 +153,7 @@ class SettingsClusterTest {
   /** Starts a node, and returns what is in effect at the moment when it opens its data. */
   private static InEffect startAndObserve(InProcessNode node) {
     CompletableFuture<InEffect> observed = new CompletableFuture<>();
-    Part observer =
-        new Part() {
-          @Override
-          public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
-            observed.complete(InEffect.on(context));
-            return stop();
-          }
-
-          @Override
-          public CompletionStage<Done> stop() {
-            return IdlePart.INSTANCE.stop();
-          }
-
-          @Override
-          public void close() {}
-        };
+    Part observer = new IdleDataPlane(context -> observed.complete(InEffect.on(context)));
     InProcessCluster.awaitReady(node.withData((settings, directory) -> observer).start());
     return observed.join();
   }

@@ -450,11 +450,15 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   /**
    * Puts the fetched settings into effect once nothing else keeps this node from serving. Only the
    * peers that respond are awaited, so a node that has served before also starts alone.
+   *
+   * @param hasHeardPeers whether the running members have responded, or have had enough time to
    */
-  private Readiness catchUpWithSettings(List<NodeId> awaited) {
+  private Readiness catchUpWithSettings(List<NodeId> awaited, boolean hasHeardPeers) {
     if (settingsPhase == SettingsPhase.FETCHING) {
       Ring ring = state.orElseThrow().ring();
-      if (!awaited.isEmpty()) {
+      if (!hasHeardPeers) {
+        return Readiness.not("asking the other members for the settings");
+      } else if (!awaited.isEmpty()) {
         return Readiness.not("waiting for the settings from the nodes " + awaited);
       } else if (!setup.data().hasMadeRanges() && !exchange.isIncludedInChanges(ring)) {
         return Readiness.not("waiting until a node that owns a range knows this new member");
@@ -525,7 +529,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 ringExists,
                 founders,
                 probes.candidates());
-    setup.readiness().tell(readiness.ready() ? catchUpWithSettings(awaited) : readiness);
+    setup
+        .readiness()
+        .tell(
+            readiness.ready()
+                ? catchUpWithSettings(awaited, hasWaited || plan.hasHeardRunningMembers())
+                : readiness);
     return this;
   }
 

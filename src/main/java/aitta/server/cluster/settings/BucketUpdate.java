@@ -80,4 +80,12 @@ public record BucketUpdate(Map<String, String> changes) {
     }
     return new BucketUpdate(rest);
   }
+
+  /** Returns a copy that also resets {@code together} if this update makes the bucket eventual. */
+  public BucketUpdate resettingTogetherIfEventual() {
+    boolean makesEventual =
+        changes.containsKey(BucketProperty.CONSISTENCY.label())
+            && !BucketProperties.of(changes).strong();
+    return makesEventual ? with(BucketProperty.TOGETHER, false) : this;
+  }
 }

@@ -402,6 +402,11 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
       setup.statistics().delivered(message.target());
       delete(sent.id(), sent.siblings(), false);
     } else if (sent != null && isObsolete(sent.id(), message.reply())) {
+      if (sent.siblings().holdsValues()) {
+        getContext()
+            .getLog()
+            .warn("Dropping the hint for {}, because its bucket is strong", sent.id().key());
+      }
       delete(sent.id(), sent.siblings(), false);
     }
     return resumeDelivery(message.target());
@@ -409,7 +414,8 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   /**
    * Returns whether this node and the recipient agree that the hint's bucket has become strong. The
-   * bucket was empty on all owners then, so a hinted tombstone has nothing left to delete.
+   * bucket was empty on all owners then, so a hinted tombstone has nothing left to delete. A hinted
+   * value comes from a node with outdated settings, and no client could read it.
    */
   private boolean isObsolete(HintId hint, PeerMessage.PeerResponse reply) {
     return reply instanceof PeerMessage.Refused refused

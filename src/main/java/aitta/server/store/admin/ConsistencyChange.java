@@ -151,8 +151,7 @@ public final class ConsistencyChange {
     BucketProperties next = BucketProperties.of(bucket, BucketProperties.of(after));
     return buckets.isClosed(bucket)
         || next.strong() != before.strong()
-        || next.spread() != before.spread()
-        || next.together() && !before.together();
+        || next.together() != before.together();
   }
 
   /**
@@ -232,7 +231,7 @@ public final class ConsistencyChange {
                 return tryLater(bucket, "the nodes " + hinted + " may hold hints for the bucket");
               }
               return buckets
-                  .change(bucket, change)
+                  .change(bucket, change.resettingTogetherIfEventual())
                   .thenCompose(
                       properties ->
                           finish(bucket, self)

@@ -289,6 +289,21 @@ class ConsistencyChangeTest {
   }
 
   @Test
+  void togetherAlwaysNeedsAllNodesAndIsResetWithTheConsistency() {
+    ConsistencyChange change = nodes.get(A).change;
+    BucketUpdate together = new BucketUpdate(Map.of("together", "true"));
+    assertThat(change.isRequiredFor(bucket, together)).isTrue();
+    change.run(bucket, together).toCompletableFuture().join();
+    assertThat(change.isRequiredFor(bucket, BucketUpdate.RESET)).isTrue();
+    makeStrong().join();
+    change
+        .run(bucket, new BucketUpdate(Map.of("consistency", "eventual")))
+        .toCompletableFuture()
+        .join();
+    assertThat(change.isRequiredFor(bucket, BucketUpdate.RESET)).isFalse();
+  }
+
+  @Test
   void gossipUnblocksTheBucketOnANodeThatMissedTheAbortMessage() {
     lastOwnerHasKey = true;
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();

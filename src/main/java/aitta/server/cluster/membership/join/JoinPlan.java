@@ -23,13 +23,26 @@ public record JoinPlan(NodeStatus own, List<NodeStatus> peers) {
 
   /** Returns whether a node with a ring has responded, and so have all nodes that it reaches. */
   public boolean hasFoundCluster() {
+    return peers.stream().anyMatch(peer -> peer.hasRing() && hasHeardAllReachedBy(peer));
+  }
+
+  /**
+   * Returns whether all running members have responded. Only a peer in the Pekko cluster can vouch
+   * that the others are down, because a peer that is also starting may not have heard of them yet.
+   */
+  public boolean hasHeardRunningMembers() {
+    return heard().containsAll(own.ringMembers())
+        || peers.stream().anyMatch(peer -> peer.joined() && hasHeardAllReachedBy(peer));
+  }
+
+  private boolean hasHeardAllReachedBy(NodeStatus peer) {
+    return heard().containsAll(peer.running().stream().map(ObservedMember::node).toList());
+  }
+
+  private Set<NodeId> heard() {
     Set<NodeId> heard = new HashSet<>(Set.of(own.node()));
     peers.forEach(peer -> heard.add(peer.node()));
-    return peers.stream()
-        .anyMatch(
-            peer ->
-                peer.hasRing()
-                    && peer.running().stream().allMatch(other -> heard.contains(other.node())));
+    return heard;
   }
 
   /**

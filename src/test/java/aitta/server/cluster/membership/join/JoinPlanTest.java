@@ -99,4 +99,12 @@ class JoinPlanTest {
     assertThat(plan(node(3), peer, node(2).inRing("")).hasFoundCluster()).isTrue();
     assertThat(plan(node(3), node(2).inRing("")).hasFoundCluster()).isFalse();
   }
+
+  @Test
+  void peerThatIsAlsoStartingCannotVouchThatASilentMemberIsDown() {
+    assertThat(plan(node(3), node(2).serving()).hasHeardRunningMembers()).isFalse();
+    assertThat(plan(node(3), node(2).joined(up(1), up(2))).hasHeardRunningMembers()).isFalse();
+    assertThat(plan(node(3), node(2).joined(gone(1), up(2))).hasHeardRunningMembers()).isTrue();
+    assertThat(plan(node(3), node(2), node(1)).hasHeardRunningMembers()).isTrue();
+  }
 }
