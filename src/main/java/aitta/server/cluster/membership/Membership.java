@@ -74,7 +74,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
    * The response to a {@link Probe}, or to a {@link Ping} whose sender has an outdated status.
    *
    * @param version increases whenever the status of the actor system changes
-   * @param digests see {@link DigestsChanged}
+   * @param digests see {@link DigestsChanged} and {@link SettingsExchange#withStoredDigest}
    */
   public record StatusResponse(long nonce, NodeStatus from, long version, Map<String, Long> digests)
       implements Command, RemoteMessage {}
@@ -343,7 +343,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (!message.missing().isEmpty() || from.ringMembers().contains(self.node())) {
       noteRing(from);
     }
-    respond(from.at(), new StatusResponse(message.nonce(), own(), ownVersion, digests));
+    respond(from.at(), new StatusResponse(message.nonce(), own(), ownVersion, digests()));
     String mismatch = Refusals.mismatch(from, own());
     if (mismatch.isEmpty()) {
       callBack(from.at(), from.uid());
@@ -357,10 +357,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     respond(
         ping.at(),
         ping.knownUid() == self.uid() && ping.knownVersion() == ownVersion
-            ? new Pong(ping.nonce(), self.at(), self.uid(), digests)
-            : new StatusResponse(ping.nonce(), own(), ownVersion, digests));
+            ? new Pong(ping.nonce(), self.at(), self.uid(), digests())
+            : new StatusResponse(ping.nonce(), own(), ownVersion, digests()));
     callBack(ping.at(), ping.uid());
     return this;
+  }
+
+  private Map<String, Long> digests() {
+    return exchange.withStoredDigest(digests);
   }
 
   private void respond(HostPort to, RemoteMessage response) {
@@ -411,7 +415,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       getContext().getLog().error("Found another cluster: {}", mismatch);
     }
     if (settingsPhase == SettingsPhase.FETCHING && Refusals.accepts(own(), from)) {
-      exchange.request(from, response.nonce(), now);
+      exchange.request(response, now);
     }
     // A starting node's claim to its id must not spread, because the id may turn out to be in use.
     if (!ended

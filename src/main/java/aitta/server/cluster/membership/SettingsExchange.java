@@ -11,9 +11,12 @@ import aitta.server.support.config.HostPort;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.cluster.ddata.Key;
 
@@ -21,12 +24,15 @@ import org.apache.pekko.cluster.ddata.Key;
  * Fetches the settings from the peers of a starting node, and responds to their fetches. Gossip
  * cannot do this, because it never says that a node has received everything.
  *
- * <p>A fetch asks for each partition of the {@link SettingsTable} separately, because the whole
- * table can exceed the size of a message. It uses the messages of {@link OutsiderReplicator}, to
- * which release 2.0.0 also responds. Not thread-safe; only the membership actor uses this class.
+ * <p>Each response to a probe carries a digest of the stored settings, so nothing is fetched from a
+ * peer that has the same ones. Otherwise a fetch asks for each partition of the {@link
+ * SettingsTable} separately, because the whole table can exceed the size of a message. It uses the
+ * messages of {@link OutsiderReplicator}, to which release 2.0.0 also responds. Not thread-safe;
+ * only the membership actor uses this class.
  */
 final class SettingsExchange {
   private static final List<String> KEYS = SettingsKeeper.keys().stream().map(Key::id).toList();
+  private static final String STORED_DIGEST = "stored";
   private static final byte[] NO_SETTINGS = SettingsTable.EMPTY.toBytes();
 
   /** The transfer of one peer's settings. */
@@ -57,6 +63,15 @@ final class SettingsExchange {
   }
 
   /**
+   * Returns the digests for a response to a probe: the given ones, and that of the stored settings.
+   */
+  Map<String, Long> withStoredDigest(Map<String, Long> replicated) {
+    Map<String, Long> all = new TreeMap<>(replicated);
+    all.put(STORED_DIGEST, file.digest());
+    return all;
+  }
+
+  /**
    * Sends the requested partition of the stored settings, unless the request is for another ring.
    */
   void respond(OutsiderReplicator.Share request, NodeStatus own) {
@@ -76,10 +91,10 @@ final class SettingsExchange {
    * Requests the missing partitions from a peer that has just responded to a probe. A request is
    * repeated only if a later probe has overtaken it, so that copies do not pile up on a slow link.
    *
-   * @param probedAtMillis when that probe was sent, on the same monotonic clock as {@code
-   *     nowMillis}
+   * @param nowMillis the time on the monotonic clock, from which the nonce of a probe is taken
    */
-  void request(NodeStatus peer, long probedAtMillis, long nowMillis) {
+  void request(Membership.StatusResponse probed, long nowMillis) {
+    NodeStatus peer = probed.from();
     if (!hasSettings(peer)) {
       return;
     }
@@ -88,7 +103,9 @@ final class SettingsExchange {
       fetch = new Fetch(random.nextLong(Long.MIN_VALUE, 0), peer);
       fetches.put(peer.at(), fetch);
     }
-    if (probedAtMillis > fetch.requestedAtMillis) {
+    if (Objects.equals(probed.digests().get(STORED_DIGEST), file.digest())) {
+      fetch.missing.clear();
+    } else if (probed.nonce() > fetch.requestedAtMillis) {
       fetch.requestedAtMillis = nowMillis;
       for (String key : fetch.missing) {
         var copy = new OutsiderReplicator.Copy(peer.ring(), gossip.address(), key, NO_SETTINGS);
@@ -137,9 +154,14 @@ final class SettingsExchange {
 
   /** Returns the settings by ring id, for each ring from which a complete table has arrived. */
   Map<String, SettingsTable> completeByRing() {
-    Map<String, SettingsTable> complete = new HashMap<>(receivedByRing);
-    complete.keySet().retainAll(completed().map(fetch -> fetch.peer.ring()).toList());
-    return complete;
+    return completed()
+        .map(fetch -> fetch.peer.ring())
+        .distinct()
+        .collect(Collectors.toMap(ring -> ring, this::receivedFor));
+  }
+
+  private SettingsTable receivedFor(String ring) {
+    return receivedByRing.getOrDefault(ring, SettingsTable.EMPTY);
   }
 
   /**
@@ -162,7 +184,7 @@ final class SettingsExchange {
 
   /** Ends all fetches, and returns the settings that they have brought for this ring. */
   SettingsTable finish(Ring ring) {
-    SettingsTable received = receivedByRing.getOrDefault(ring.id(), SettingsTable.EMPTY);
+    SettingsTable received = receivedFor(ring.id());
     fetches.clear();
     receivedByRing.clear();
     return received;

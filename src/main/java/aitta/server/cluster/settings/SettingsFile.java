@@ -1,8 +1,12 @@
 package aitta.server.cluster.settings;
 
+import aitta.core.codec.Hashes;
 import aitta.core.codec.MalformedException;
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.support.concurrent.Derived;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /**
  * The settings that this node has on its disk. They are first stored just before the ring, so a
@@ -11,6 +15,9 @@ import java.io.IOException;
 public final class SettingsFile {
   private final DataDirectory directory;
   private volatile SettingsTable table;
+  private final Supplier<Long> digest =
+      new Derived<>(
+          this::table, stored -> ByteBuffer.wrap(Hashes.sha256(stored.toBytes())).getLong());
 
   private SettingsFile(DataDirectory directory, SettingsTable table) {
     this.directory = directory;
@@ -42,6 +49,11 @@ public final class SettingsFile {
   /** Returns the stored settings without waiting for the disk. */
   public SettingsTable table() {
     return table;
+  }
+
+  /** Returns a hash of the stored settings, which is equal on nodes that store the same ones. */
+  public long digest() {
+    return digest.get();
   }
 
   /** Merges settings into the stored ones. They are durable when the method returns. */

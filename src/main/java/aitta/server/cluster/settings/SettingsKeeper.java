@@ -221,7 +221,8 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   }
 
   private Behavior<Command> onCatchUp(CatchUp message) {
-    learn(message.received());
+    // A node that has just joined has stored its first settings together with the ring.
+    learn(setup.file().table().mergeData(message.received()));
     if (unsaved) {
       onSave();
     }

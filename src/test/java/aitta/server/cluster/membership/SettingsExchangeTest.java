@@ -14,6 +14,7 @@ import aitta.server.cluster.settings.SettingsTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,9 +62,13 @@ class SettingsExchangeTest {
     return messages;
   }
 
+  private Membership.StatusResponse probed(NodeStatus peer, long atMillis) {
+    return new Membership.StatusResponse(atMillis, peer, 1, holder.withStoredDigest(Map.of()));
+  }
+
   /** Lets a peer respond to a probe, and returns its responses to the requests that follow. */
   private List<OutsiderReplicator.Shared> fetch(NodeStatus peer, long probedAtMillis) {
-    joining.request(peer, probedAtMillis, probedAtMillis + 100);
+    joining.request(probed(peer, probedAtMillis), probedAtMillis + 100);
     takeSent(OutsiderReplicator.Share.class).forEach(request -> holder.respond(request, peer));
     return takeSent(OutsiderReplicator.Shared.class);
   }
@@ -77,6 +82,14 @@ class SettingsExchangeTest {
     assertThat(fetch(UNAWARE, 150)).singleElement().matches(joining::receive);
     assertThat(joining.awaited(List.of(UNAWARE))).isEmpty();
     assertThat(joining.completeByRing()).containsEntry("r", SETTINGS);
+  }
+
+  @Test
+  void nothingIsFetchedFromAPeerThatStoresTheSameSettings() throws IOException {
+    joining =
+        new SettingsExchange(id(1), gossip, SettingsFile.read(directory), new SplittableRandom(1));
+    assertThat(fetch(AWARE, 0)).isEmpty();
+    assertThat(joining.awaited(List.of(AWARE))).isEmpty();
   }
 
   @Test
@@ -94,7 +107,7 @@ class SettingsExchangeTest {
 
   @Test
   void nodeThatHasLostItsDiskDoesNotPassOffTheDefaultsAsItsSettings() {
-    joining.request(UNAWARE, 0, 0);
+    joining.request(probed(UNAWARE, 0), 0);
     takeSent(OutsiderReplicator.Share.class)
         .forEach(request -> holder.respond(request, node(2).inRing("").build()));
     assertThat(gossip.sent).isEmpty();
