@@ -57,7 +57,7 @@ class ContainersIT {
     Installed.requireProgram("openssl", "openssl");
     Installed.requireRecentProgram("docker-compose");
     Installed.requireRecentProgram("kubectl");
-    image = new ReplayedImage(imageFolder);
+    image = new ReplayedImage(imageFolder, ReplayedImage.ClassArchive.COPIED_FROM_BUILD);
   }
 
   @BeforeEach
@@ -73,9 +73,12 @@ class ContainersIT {
     network.close();
   }
 
+  /** The stage {@code release} of {@code .ci/run} checks the same outside an image. */
   @Test
-  void imageBuildCreatesTheClassArchiveWithoutALocale() {
-    assertThat(image.file("/opt/aitta/aitta.jsa")).isNotEmptyFile();
+  @Tag("endurance")
+  void imageBuildCreatesTheClassArchiveWithoutALocale() throws Exception {
+    ReplayedImage complete = new ReplayedImage(folder, ReplayedImage.ClassArchive.CREATED_IN_IMAGE);
+    assertThat(complete.file("/opt/aitta/aitta.jsa")).isNotEmptyFile();
   }
 
   @Test

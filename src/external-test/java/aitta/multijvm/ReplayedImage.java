@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.text.Json;
 import aitta.cluster.ChildProcesses;
+import aitta.cluster.TestCluster;
+import aitta.testing.Packaged;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,12 +50,13 @@ final class ReplayedImage {
   }
 
   /** Keeps the many JVMs of a test small. */
-  private static final String SMALL_JVM = " -Xms256m -Xmx256m -XX:TieredStopAtLevel=1";
+  private static final String SMALL_JVM = " -Xms256m -Xmx256m " + TestCluster.FAST_STARTUP_OPTIONS;
 
   private static final String JAVA_HOME = System.getProperty("java.home");
 
   private final Path folder;
   private final Path root;
+  private final ClassArchive classArchive;
 
   /** Where each container mounts the image, so that further mounts do not hide their sources. */
   private final Path view;
@@ -64,8 +68,15 @@ final class ReplayedImage {
   private List<String> arguments = List.of();
   private String healthCheck;
 
+  /** Where the image gets its class archive, whose creation takes minutes. */
+  enum ClassArchive {
+    CREATED_IN_IMAGE,
+    COPIED_FROM_BUILD
+  }
+
   /** Builds the image in {@code folder}. The jar under test stands in for the build stage. */
-  ReplayedImage(Path folder) throws IOException, InterruptedException {
+  ReplayedImage(Path folder, ClassArchive classArchive) throws IOException, InterruptedException {
+    this.classArchive = classArchive;
     this.folder = folder;
     this.root = Files.createDirectory(folder.resolve("image"));
     this.view = Files.createDirectory(folder.resolve("view"));
@@ -94,6 +105,11 @@ final class ReplayedImage {
     String text = instruction.text();
     switch (instruction.name()) {
       case "RUN" -> {
+        if (classArchive == ClassArchive.COPIED_FROM_BUILD
+            && text.endsWith("aitta class-archive")) {
+          copyClassArchive();
+          text += " --help";
+        }
         if (!text.startsWith("apt-get")) { // The packages come from this machine's /usr.
           Container builder = new Container(List.of(), user, Map.of(), List.of());
           start(builder, false, List.of("sh", "-c", text)).succeed();
@@ -108,6 +124,18 @@ final class ReplayedImage {
       case "HEALTHCHECK" -> healthCheck = text.substring(text.indexOf("CMD ") + 4);
       case "EXPOSE", "VOLUME" -> {}
       default -> throw new AssertionError("cannot replay " + instruction);
+    }
+  }
+
+  private void copyClassArchive() throws IOException {
+    try (var built = Files.newDirectoryStream(Packaged.JAR.getParent(), "aitta.{jsa,aot,jvm}")) {
+      for (Path one : built) {
+        Files.copy(
+            one,
+            file("/opt/aitta/" + one.getFileName()),
+            COPY_ATTRIBUTES,
+            LinkOption.NOFOLLOW_LINKS);
+      }
     }
   }
 

@@ -53,11 +53,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.RocksDBException;
 
 /** Tests how the Raft replicas of one range, each on its own RocksDB files, survive damage. */
+@Execution(ExecutionMode.CONCURRENT)
 class DamagedRangeTest {
   private static final TableId TABLE = TableId.log(RANGE);
   private static final NodeId A = new NodeId("a");

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -117,8 +118,15 @@ class BucketIndexTest {
     return computed;
   }
 
+  @Tag("extended")
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @ValueSource(longs = {2, 3, 4})
+  void indexMatchesWithFurtherSeeds(long seed) {
+    incrementallyUpdatedIndexMatchesAFullRebuildAfterEachWriteBatch(seed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = 1)
   void incrementallyUpdatedIndexMatchesAFullRebuildAfterEachWriteBatch(long seed) {
     Random random = new Random(seed);
     Set<Character> kinds = new TreeSet<>();

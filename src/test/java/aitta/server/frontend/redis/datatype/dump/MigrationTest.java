@@ -7,11 +7,11 @@ import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
 import aitta.server.support.security.Protection;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moves keys of every type and encoding from a real Redis server to Aitta, and back. */
 @Tag("external")
@@ -19,27 +19,38 @@ class MigrationTest {
   @RegisterExtension static final RunningRedis AITTA = new RunningRedis(Protection.NONE);
   @RegisterExtension static final RealRedis REDIS = new RealRedis();
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '"',
-      value = {
-        "10000 | 'APPEND', 'k', text(100)",
-        "7000 | 'RPUSH', 'k', text(100)",
-        "200000 | 'RPUSH', 'k', i",
-        "15 | 'RPUSH', 'k', text(1000000)",
-        "512 | 'SADD', 'k', i * 2^40",
-        "100000 | 'SADD', 'k', text(20)",
-        "128 | 'HSET', 'k', text(64), -i * 1000",
-        "50000 | 'HSET', 'k', i, text(200)",
-        "128 | 'ZADD', 'k', i / 4, text(64)",
-        "30000 | 'ZADD', 'k', i / 4, text(20)",
-        "50000 | 'XADD', 'k', i, 'a', 1, 'b', 2, 'c', 3, 'd', 4, 'e', i % 7 == 0 and 'x' or 5",
-        "1000 | 'XADD', 'k', i, text(10), text(10000)",
-      })
-  void largeKeySurvivesTheRoundTrip(String count, String command) {
+  /**
+   * The cases share one test, because Redis keeps the connection of {@code MIGRATE} open for ten
+   * seconds, and each test waits until the clients of the previous one have left.
+   */
+  @TestFactory
+  Stream<DynamicTest> largeKeySurvivesTheRoundTrip() {
+    return Stream.of(
+        roundTrip(10000, "'APPEND', 'k', text(100)"),
+        roundTrip(7000, "'RPUSH', 'k', text(100)"),
+        roundTrip(200000, "'RPUSH', 'k', i"),
+        roundTrip(15, "'RPUSH', 'k', text(1000000)"),
+        roundTrip(512, "'SADD', 'k', i * 2^40"),
+        roundTrip(100000, "'SADD', 'k', text(20)"),
+        roundTrip(128, "'HSET', 'k', text(64), -i * 1000"),
+        roundTrip(50000, "'HSET', 'k', i, text(200)"),
+        roundTrip(128, "'ZADD', 'k', i / 4, text(64)"),
+        roundTrip(30000, "'ZADD', 'k', i / 4, text(20)"),
+        roundTrip(
+            50000, "'XADD', 'k', i, 'a', 1, 'b', 2, 'c', 3, 'd', 4, 'e', i % 7 == 0 and 'x' or 5"),
+        roundTrip(1000, "'XADD', 'k', i, text(10), text(10000)"));
+  }
+
+  private static DynamicTest roundTrip(int count, String command) {
+    return DynamicTest.dynamicTest(
+        count + " times " + command, () -> fillAndMigrate(Integer.toString(count), command));
+  }
+
+  private static void fillAndMigrate(String count, String command) {
     try (RespClient redis = REDIS.connect();
         RespClient aitta = AITTA.connect()) {
+      redis.ask("DEL", "k");
+      aitta.ask("DEL", "k");
       String fill =
           "for i = 1, ARGV[1] do"
               + " local function text(n) return (i .. ('x'):rep(n)):sub(1, n) end"
