@@ -22,7 +22,7 @@ class LateSettingsIT {
   private static final String ONE_NODE = "?w=1&timeout=4s";
 
   @Test
-  void neitherANewNorARestoredNodeTurnsAStrongBucketIntoAnEventualOne() {
+  void strongBucketStaysStrongOnNewAndRestoredNodes() {
     try (TestCluster cluster = TestCluster.of("late-settings", 3).in(TestNetwork.open(4)).start()) {
       TestNode first = cluster.node(0);
       TestNode restored = cluster.node(2);
@@ -34,7 +34,7 @@ class LateSettingsIT {
       String key = Paths.key(bucket, "k");
       first.client().put(key, "kept").expect(204);
 
-      // The restored node starts alone, and is told to keep the consistency that it believes in.
+      // The restored node starts alone, and a client sets the consistency that this node assumes.
       restored.kill();
       beforeTheBucket.replaceOriginal();
       cluster.network().cutOff(2);

@@ -15,7 +15,6 @@ import aitta.cluster.TestNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Follows one shopping cart through section 4 of the Dynamo paper, on four nodes with N = 3. */
@@ -25,8 +24,7 @@ class DynamoPaperIT {
   private final String cart = Paths.key(bucket, "anna");
 
   @Test
-  @Tag("extended")
-  @FaultyCluster(nodes = 4)
+  @FaultyCluster(nodes = 4, config = WholeClusterIT.FAILURE_DETECTOR)
   void cartSurvivesConcurrentWritesAnAbsentOwnerAndALostDisk(Faults faults) {
     // 4.2 and 4.3: consistent hashing gives the key three owners, on which all nodes agree.
     List<TestNode> nodes = faults.cluster().nodes();

@@ -32,8 +32,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes one cluster of separate processes through each basic fault and operation. These are the
- * only such tests in the default tier; the tier {@code extended} repeats the faults under load.
+ * Takes one cluster of separate processes through each basic fault and operation. With {@link
+ * DynamoPaperIT}, these are the only such tests in the default tier; the tier {@code extended}
+ * repeats the faults under load.
  *
  * <p>The tests form one class so that they share one test JVM and one cluster. The class comes
  * first in Maven's run order, so the other test JVM runs the contract tests in the meantime.
@@ -48,7 +49,7 @@ class WholeClusterIT {
    * connections. The first limit cannot be out of reach, because one test waits until a paused node
    * is suspected.
    */
-  private static final String FAILURE_DETECTOR =
+  static final String FAILURE_DETECTOR =
       """
       pekko.cluster.failure-detector.acceptable-heartbeat-pause = 5s
       pekko.remote.artery.advanced.stop-idle-outbound-after = 30s
