@@ -82,7 +82,7 @@
     <tests.tier>!extended &amp; !external</tests.tier>
     <tests.endurance>!endurance</tests.endurance>
     <!-- Tests finish before the optimizing JIT compiler would pay off. Override this for long simulations. -->
-    <test.jvm>-Xms1g -Xmx1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
+    <test.jvm>-Xms1g -Xmx1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -1058,6 +1058,76 @@
               <individualFiles>false</individualFiles>
               <csvSummary>false</csvSummary>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Compares the client jar with that in the folder ${previous.release}. The page compatibility.md states the promise. -->
+      <id>client-api</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.27.0</version>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${previous.release}/aitta-client.jar</path>
+                </file>
+              </oldVersion>
+              <newVersion>
+                <file>
+                  <path>${project.build.directory}/aitta-client.jar</path>
+                </file>
+              </newVersion>
+              <!-- These jars supply the classes of the libraries to which the client refers. -->
+              <oldClassPathDependencies>
+                <dependency>
+                  <systemPath>${previous.release}/aitta.jar</systemPath>
+                </dependency>
+              </oldClassPathDependencies>
+              <newClassPathDependencies>
+                <dependency>
+                  <systemPath>${project.build.directory}/aitta.jar</systemPath>
+                </dependency>
+              </newClassPathDependencies>
+              <parameter>
+                <includeExclusively>true</includeExclusively>
+                <onlyModified>true</onlyModified>
+                <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              </parameter>
+            </configuration>
+            <executions>
+              <execution>
+                <id>client</id>
+                <configuration>
+                  <parameter>
+                    <includes>aitta.client,aitta.client.error,aitta.core.model.Key,aitta.core.model.PartKind</includes>
+                  </parameter>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Reports can gain components, so their constructors are not promised. -->
+                <id>reports</id>
+                <configuration>
+                  <parameter>
+                    <includes>aitta.api</includes>
+                    <overrideCompatibilityChangeParameters>
+                      <overrideCompatibilityChangeParameter>
+                        <compatibilityChange>CONSTRUCTOR_REMOVED</compatibilityChange>
+                        <binaryCompatible>true</binaryCompatible>
+                        <sourceCompatible>true</sourceCompatible>
+                        <semanticVersionLevel>MINOR</semanticVersionLevel>
+                      </overrideCompatibilityChangeParameter>
+                    </overrideCompatibilityChangeParameters>
+                  </parameter>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

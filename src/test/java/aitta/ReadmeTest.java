@@ -17,7 +17,9 @@ class ReadmeTest {
   void lastCommandIsTheOneThatCiRuns() throws IOException {
     List<ShellBlock> blocks = ShellBlock.of(README);
     assertThat(blocks.get(blocks.size() - 1).commands()).isEqualTo("mvn -B verify\n");
-    assertThat(Files.readAllLines(Path.of(".ci", "run"))).containsOnlyOnce("mvn -B verify");
+    assertThat(Files.readAllLines(Path.of(".ci", "run")))
+        .map(String::strip)
+        .containsOnlyOnce("mvn -B verify");
   }
 
   /** The content security policy of the served documentation blocks inline styles and scripts. */

@@ -7,6 +7,7 @@ import aitta.Installed;
 import aitta.api.ClusterReport;
 import aitta.api.text.Json;
 import aitta.cluster.AcceptanceTest;
+import aitta.cluster.ChildProcesses;
 import aitta.cluster.RingChecks;
 import aitta.cluster.TestCluster;
 import aitta.cluster.TestNode;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,11 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * rollback is possible until an operator finalizes the upgrade.
  */
 @AcceptanceTest
-@Tag("endurance") // The test builds the older version from source.
 @Tag("external")
 class UpgradeIT {
-  /** The commit of release 1.1.0. */
-  private static final String PREVIOUS_RELEASE = "b645ba52a147509a071e73430424476d3422eee7";
 
   private static final String FINALIZE = "/v1/cluster/finalize-upgrade";
 
@@ -42,11 +39,53 @@ class UpgradeIT {
 
   @Test
   void rollingUpgradeAndDowngradeUnderLoadLoseNoWrites() throws Exception {
+    Path older = release("2.0.0").resolve("aitta");
+    select(older);
+    try (TestCluster cluster = TestCluster.of("upgrade", 3).program(program()).start()) {
+      cluster.awaitHealthy();
+      TestNode first = cluster.node(0);
+      TestNode replaced = cluster.node(2);
+      String olderCommit = commitOf(first);
+      String strong = first.client().createStrongBucket("strong");
+
+      // A node of the new release gets the ring and the settings from nodes of the old one.
+      replaced.kill();
+      replaced.wipe();
+      select(Packaged.LAUNCHER);
+      replaced.startAndAwaitReady();
+      assertThat(replaced.client().get("/v1/buckets/" + strong).json().path("consistency").asText())
+          .isEqualTo("strong");
+      cluster.awaitHealthy();
+      String byOlder = first.client().createStrongBucket("by-older");
+      String byNewer = replaced.client().createStrongBucket("by-newer");
+
+      try (InsertWorkload load =
+          new InsertWorkload(cluster.nodes(), "", "eventual", strong, byOlder, byNewer)) {
+        load.awaitMore();
+        restart(cluster, first, Packaged.LAUNCHER, load);
+        restart(cluster, cluster.node(1), Packaged.LAUNCHER, load);
+        assertThat(cluster.nodes()).extracting(UpgradeIT::commitOf).doesNotContain(olderCommit);
+        restart(cluster, first, older, load);
+        assertThat(commitOf(first)).isEqualTo(olderCommit);
+        load.finish();
+        cluster.awaitHealthy();
+        load.expectReadable(first);
+      }
+    }
+  }
+
+  private static String commitOf(TestNode node) {
+    return TestCluster.self(node).required("commit").asText();
+  }
+
+  @Test
+  @Tag("endurance")
+  void releaseWithALowerFeatureLevelCanReturnUntilTheUpgradeIsFinalized() throws Exception {
     Path newer = Packaged.LAUNCHER;
-    Path older = previousRelease();
+    Path older = release("1.1.0").resolve("aitta.jar");
     select(older);
     try (TestCluster cluster =
-        TestCluster.of("upgrade", 3)
+        TestCluster.of("finalized-upgrade", 3)
             .program(program())
             .withoutTestLimits() // The older version does not know all of these settings.
             .config("aitta.request.timeout = 30s")
@@ -131,55 +170,20 @@ class UpgradeIT {
     return folder.resolve("program");
   }
 
-  /** Returns the jar that {@code -Daitta.upgrade.from} names, or else builds release 1.1.0. */
-  private Path previousRelease() throws Exception {
-    String built = System.getProperty("aitta.upgrade.from");
-    if (built != null) {
-      return Path.of(built);
-    }
+  /** Returns the folder with the program of an earlier release, which is built on first use. */
+  private static Path release(String version) throws IOException, InterruptedException {
     Installed.requireProgram("git", "git");
-    assertThat(isInHistory())
-        .withFailMessage(
-            "This test builds commit %s. Run it in a full clone of the repository.",
-            PREVIOUS_RELEASE)
-        .isTrue();
-    return build(folder.resolve("older"));
+    Process build =
+        ChildProcesses.start(
+            new ProcessBuilder(".ci/build-release", version).redirectErrorStream(true));
+    List<String> output = build.inputReader().lines().toList();
+    assertThat(build.waitFor()).as(String.join("\n", output)).isZero();
+    return Path.of(output.get(output.size() - 1));
   }
 
   /** Selects the launcher for the nodes that start from now on. */
   private void select(Path launcher) throws IOException {
     Files.deleteIfExists(program());
     Files.createSymbolicLink(program(), launcher.toAbsolutePath());
-  }
-
-  private static boolean isInHistory() throws Exception {
-    return Files.exists(Path.of(".git"))
-        && run(Path.of("."), "git", "cat-file", "-e", PREVIOUS_RELEASE + "^{commit}") == 0;
-  }
-
-  /** Builds the older version in a folder of its own. */
-  private static Path build(Path sources) throws Exception {
-    Path here = Path.of(".").toAbsolutePath().normalize();
-    assertThat(run(here, "git", "clone", "-q", "--no-checkout", here.toString(), "" + sources))
-        .isZero();
-    assertThat(run(sources, "git", "checkout", "-q", PREVIOUS_RELEASE)).isZero();
-    assertThat(run(sources, "mvn", "-B", "-q", "-DskipTests", "package")).isZero();
-    return sources.resolve("target/aitta.jar");
-  }
-
-  private static int run(Path in, String... command) throws Exception {
-    Path log = Files.createTempFile("aitta-upgrade", ".log");
-    Process process =
-        new ProcessBuilder(command)
-            .directory(in.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    assertThat(process.waitFor(20, TimeUnit.MINUTES)).isTrue();
-    if (process.exitValue() != 0) {
-      System.err.println(String.join(" ", command) + ": " + Files.readString(log));
-    }
-    Files.delete(log);
-    return process.exitValue();
   }
 }
