@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cli.CommandLineRun;
 import aitta.core.model.Key;
+import aitta.core.strong.ObjectStore;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
@@ -11,6 +12,7 @@ import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.store.backup.SavedNode;
+import aitta.server.strong.table.WrittenRaftLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -41,6 +43,10 @@ class PartialRestoreTest {
       node.settings = BucketSamples.stored("baskets", SAVED);
       node.save("monday", "n1");
       node.settings = BucketSamples.stored("baskets", Map.of("consistency", "strong"));
+      WrittenRaftLog log = new WrittenRaftLog(node.store(), 0);
+      log.append(
+          store -> store.setValue(Key.of("baskets", "ilona"), new byte[1], ObjectStore.NEVER));
+      log.append(store -> {}); // This entry causes the previous one to be applied.
       node.save("strong", "n1");
     }
   }
