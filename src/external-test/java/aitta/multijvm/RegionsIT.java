@@ -152,6 +152,7 @@ class RegionsIT {
   }
 
   @Test
+  @Tag("endurance")
   void strongBucketsStayLinearizableWhenTheRegionOfTheLeadersIsLost() {
     regions =
         new RegionalCluster(

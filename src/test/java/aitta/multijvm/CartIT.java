@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
  * acknowledged item may be lost, and no call of the Java client may fail.
  */
 @AcceptanceTest
-@Tag("extended")
+@Tag("endurance")
 class CartIT {
   private static final int CLIENTS = 8;
   private static final int CARTS = 2;

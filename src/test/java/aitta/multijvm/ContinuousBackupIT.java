@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
  * must agree with the recorded history of writes.
  */
 @AcceptanceTest
-@Tag("extended")
+@Tag("endurance")
 class ContinuousBackupIT {
   private static final int KEYS = 40;
   private static final int RESTORE_POINTS = 10;

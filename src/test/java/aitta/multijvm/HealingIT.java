@@ -32,6 +32,7 @@ class HealingIT {
   @Test
   @Tag("extended")
   @FaultyCluster(nodes = 3)
+  @Tag("endurance")
   void antiEntropyRepairsMissedWritesThatHaveNoHints(Faults faults) {
     TestCluster cluster = faults.cluster();
     writeAll(cluster, 0, 50, "w=all");

@@ -107,7 +107,7 @@ class RealDataIT {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("endurance")
   @FaultyCluster(nodes = 3)
   void killingAllNodesLosesNoAcknowledgedWrite(Faults faults) throws IOException {
     cluster = faults.cluster();

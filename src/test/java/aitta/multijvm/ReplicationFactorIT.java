@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Changes the replication factor while clients write to an eventual and a strong bucket. */
 @AcceptanceTest
 @ExtendWith(OneLargeCluster.class)
-@Tag("extended")
+@Tag("endurance")
 class ReplicationFactorIT {
   private static final Set<String> MEMBERS = Set.of("n1", "n2", "n3", "n4", "n5");
 

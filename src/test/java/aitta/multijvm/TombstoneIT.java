@@ -59,6 +59,7 @@ class TombstoneIT {
 
   @Test
   @FaultyCluster(nodes = 3)
+  @Tag("endurance")
   void ownerRestoredFromAnOldCopyResurrectsNoDeletedKeys(Faults faults) {
     TestCluster cluster = faults.cluster();
     writeAll(cluster);
