@@ -17,11 +17,14 @@ public record FeatureLevel(int number, String build, String what) {
   public static final FeatureLevel SECOND =
       new FeatureLevel(2, "1.1.0", "the formats for large data, diagnosis and replication plans");
 
+  /** The level at which future owners follow the Raft log, and a leave can be cancelled. */
+  public static final FeatureLevel FOURTH =
+      new FeatureLevel(4, "2.1.0", "the formats of release 2.1.0");
+
   /**
    * The newest level that this build supports. Raise it for formats that older builds cannot read.
    */
-  public static final FeatureLevel NEWEST =
-      new FeatureLevel(3, "2.0.0", "the formats of release 2.0.0");
+  public static final FeatureLevel NEWEST = FOURTH;
 
   /** The part of an error message that names the level before {@link #SECOND}, and the remedy. */
   public static final String TOO_OLD =
@@ -31,6 +34,11 @@ public record FeatureLevel(int number, String build, String what) {
   /** Returns the higher of the two levels. */
   public FeatureLevel join(FeatureLevel other) {
     return other.number > number ? other : this;
+  }
+
+  /** Returns whether a cluster at this level may use the formats of {@code other}. */
+  public boolean includes(FeatureLevel other) {
+    return number >= other.number;
   }
 
   /** Returns whether the level is not newer than this build. */
