@@ -36,9 +36,7 @@ public record HeldUpBy(String node, Reason reason, int ranges) {
    */
   public static Optional<String> advice(List<HeldUpBy> all) {
     return all.stream().anyMatch(one -> one.reason == Reason.CATCHING_UP)
-        ? Optional.of(
-            "If a node never finishes catching up, too few up-to-date replicas may be left: aitta repair"
-                + " --accept-loss --dry-run lists such ranges")
+        ? Optional.of("If a node never finishes catching up, see the troubleshooting guide")
         : Optional.empty();
   }
 

@@ -125,6 +125,11 @@ enum Check {
   JOB_WAKEUP(Guarantee.LINEARIZABILITY),
   /** At most one replica set is decided for each epoch of a range. */
   ONE_REPLICA_SET(Guarantee.EXPLICIT_MEMBERSHIP),
+  /**
+   * Throughout planned changes, every owner has the data that all owners had before them, in both
+   * engines.
+   */
+  OWNERS_HAVE_COPIES(Guarantee.PLANNED_CHANGES_KEEP_EVERY_COPY),
   /** All nodes that ever serve a key have the same ring, so at most one cluster serves the key. */
   ONE_CLUSTER(Guarantee.EXPLICIT_MEMBERSHIP),
   /** No crash, pause or partition makes an actor system restart or a process give up. */

@@ -37,5 +37,7 @@ enum Guarantee {
   /** A replica that is behind catches up on any link that is faster than the writes. */
   RECOVERY_FINISHES,
   /** Recovery never destroys the last intact copy of a key. */
-  SURVIVORS_ARE_KEPT
+  SURVIVORS_ARE_KEPT,
+  /** A new owner has the data of its range before it counts. */
+  PLANNED_CHANGES_KEEP_EVERY_COPY
 }

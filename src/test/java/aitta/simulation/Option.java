@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A setting that applies to a whole simulation run. The run's seed switches the first six options
+ * A setting that applies to a whole simulation run. The run's seed switches the first seven options
  * on or off, and the scenario sets the others.
  */
 enum Option {
@@ -26,6 +26,8 @@ enum Option {
    * many writers would.
    */
   ABBREVIATED_CONTEXTS,
+  /** The upgrade from release 2.0.0 is not finalized, so Raft groups have no learners. */
+  UNFINALIZED,
   /** No wall clock is off by more than 50 ms. */
   SMALL_SKEW,
   /** No wall clock is off by more than 2 s. */
@@ -50,6 +52,12 @@ enum Option {
    * disagree on whether it has expired.
    */
   WRITE_AT_EXPIRY,
+
+  /**
+   * A range takes seconds to move, and {@link OwnersHaveCopiesCheck} watches it. No disk may be
+   * lost.
+   */
+  SLOW_HANDOFF,
   /** A hint store holds only a few dozen hints. */
   SMALL_HINT_STORES,
   /** Clients write to a strong bucket. */
@@ -78,16 +86,24 @@ enum Option {
   /** All seeds may lose their disks, which the guarantee of explicit membership does not cover. */
   ALL_SEEDS_LOST;
 
-  /** Returns the options that the ten lowest bits of a seed select. */
+  /** Returns the options that the lowest bits of a seed select. */
   static Set<Option> selectedBy(long seed) {
     Map<Option, Boolean> selected =
         Map.of(
-            CLOCK_JUMPS, (seed & 3) == 3,
-            HELD_MESSAGES, (seed >> 4 & 1) == 0,
-            STOPPED_CLOCKS, (seed >> 5 & 1) == 0,
-            IMPATIENT_CLIENTS, (seed >> 6 & 1) == 0,
-            NARROW_LIMITS, (seed >> 7 & 3) == 0,
-            ABBREVIATED_CONTEXTS, (seed >> 9 & 1) == 0);
+            CLOCK_JUMPS,
+            (seed & 3) == 3,
+            HELD_MESSAGES,
+            (seed >> 4 & 1) == 0,
+            STOPPED_CLOCKS,
+            (seed >> 5 & 1) == 0,
+            IMPATIENT_CLIENTS,
+            (seed >> 6 & 1) == 0,
+            NARROW_LIMITS,
+            (seed >> 7 & 3) == 0,
+            ABBREVIATED_CONTEXTS,
+            (seed >> 9 & 1) == 0,
+            UNFINALIZED,
+            (seed >> 11 & 3) == 3);
     return selected.keySet().stream().filter(selected::get).collect(Collectors.toSet());
   }
 }

@@ -100,8 +100,18 @@ final class OwnerBugs {
                     state.caughtUp(),
                     state.keys(),
                     state.bytes(),
-                    state.replicaSet().owners())
+                    state.replicaSet().owners(),
+                    state.hasRaftLog())
                 : reply);
+  }
+
+  static BugHooks learnerNotAwaited() {
+    return BugHooks.asked(
+        (node, request, reply) ->
+            request instanceof OwnerMessage.Fill fill
+                ? new OwnerMessage.Fill(
+                    fill.id(), fill.replicaSet(), fill.giver(), fill.bytes(), false)
+                : request);
   }
 
   /** Ends each exchange with a former owner at once, which has the effect of never starting it. */

@@ -444,6 +444,8 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A range drops several owners in a row, without a Raft entry in between. */
   SHRINKS_WITHOUT_LEADER(
       LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "shrinking:27146"),
+  /** The owners change as soon as the future owner has copied the eventual data. */
+  LEARNER_NOT_AWAITED(OwnerBugs::learnerNotAwaited, Check.OWNERS_HAVE_COPIES, "slow-handoff:1"),
   /** A sloppy read needs as many responses as a majority of the owners in all regions. */
   QUORUM_OF_ALL_REGIONS(
       AvailabilityBugs::quorumOfAllRegions, Check.SERVES_DESPITE_REGION_FAULT, "sealed-region:1");

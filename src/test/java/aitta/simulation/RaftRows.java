@@ -29,7 +29,7 @@ final class RaftRows implements Rows {
   }
 
   /** Returns the index of the last applied Raft entry. */
-  private long applied() {
+  long applied() {
     return disk.mark(table)
         .filter(mark -> mark.seqNr() > 0)
         .map(mark -> new Input(mark.note()).getVarint())
@@ -45,6 +45,10 @@ final class RaftRows implements Rows {
         .filter(Objects::nonNull)
         .forEach(rows::apply);
     return rows;
+  }
+
+  boolean isEmpty() {
+    return first(FIRST, END) == null;
   }
 
   /** Whether the rows are a complete state, and not part of a snapshot. */

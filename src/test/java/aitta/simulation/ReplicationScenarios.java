@@ -103,6 +103,29 @@ final class ReplicationScenarios {
     return plan(seed, joins ? nodes - 1 : nodes, nodes).with(Option.BACKUP, random.nextInt(8) == 0);
   }
 
+  static Plan slowHandoff(long seed, SplittableRandom random) {
+    int replicas = random.nextInt(4) == 0 ? random.nextInt(1, 5) : 3;
+    int founders = replicas + random.nextInt(1, 3);
+    ReplicationScenarios story = new ReplicationScenarios(random, Layout.of(replicas));
+    Script script = story.script;
+    story.requests(30, 100);
+    script.after(3_000);
+    for (int changes = random.nextInt(1, 4); changes > 0; changes--) {
+      if (random.nextInt(3) == 0) {
+        story.setPlan(Plan.ANY, Integer.toString(random.nextInt(1, founders + 1)));
+      } else {
+        script.add(story.any(Kind.JOIN, Kind.LEAVE, Kind.LEAVE), 0, random.nextInt(replicas), 0);
+      }
+      story.requests(random.nextInt(20), 600);
+      script.outage(0, random.nextBoolean() ? 0 : Plan.ANY, random.nextLong(20, 6_000));
+      story.requests(20, 600);
+    }
+    return story
+        .plan(seed, founders, founders + 1)
+        .with(Option.SLOW_HANDOFF)
+        .with(Option.UNFINALIZED, false);
+  }
+
   /** Lowers N by one or more, with a {@link ShrinkTrigger} at one of the steps. */
   static Plan shrinking(long seed, SplittableRandom random) {
     int from =

@@ -26,6 +26,7 @@ final class ScaledLimits {
   private static final long ROW_CACHE_BYTES = 1 << 30; // large enough to avoid random eviction
   private static final long PIECE_BYTES = 1500; // one or two keys
   private static final Rate TRANSFERS = () -> 16 << 20;
+  private static final Rate SLOW_HANDOFF = () -> 800;
 
   private ScaledLimits() {}
 
@@ -34,7 +35,8 @@ final class ScaledLimits {
       long maxHintBytes,
       Duration hintMaxAge,
       EngineLimits.Raft raft,
-      boolean isMemoryScarce) {
+      boolean isMemoryScarce,
+      boolean isHandoffSlow) {
     TombstoneSettings tombstones =
         new TombstoneSettings(SimulatedCluster.GRACE, SimulatedCluster.SETTLE);
     long storing = isMemoryScarce ? SCARCE_BYTES : BUDGET;
@@ -45,7 +47,7 @@ final class ScaledLimits {
             SimulatedCluster.REPAIR_INTERVAL,
             TRANSFERS,
             () -> 2,
-            TRANSFERS,
+            isHandoffSlow ? SLOW_HANDOFF : TRANSFERS,
             () -> 2,
             PIECE_BYTES,
             BUDGET,
@@ -63,6 +65,7 @@ final class ScaledLimits {
         BUDGET,
         Duration.ofMinutes(10),
         raft(RAFT_LOG_BYTES, SIZE_DIVISOR, () -> false),
+        false,
         false);
   }
 

@@ -171,6 +171,8 @@ enum Scenario {
   DAMAGED_REPLICAS(BasicScenarios::damagedReplicas),
   /** The number of replicas goes up and down between 1 and 9, during random faults. */
   CHANGING_REPLICAS(ReplicationScenarios::changingReplicas),
+  /** Nodes join and leave and N changes while transfers are slow, and nodes fail. */
+  SLOW_HANDOFF(ReplicationScenarios::slowHandoff),
   /** Regions are added, resized, reordered and dropped, during random faults. */
   CHANGING_REGIONS(ReplicationScenarios::changingRegions),
   /** A range drops an owner that has its last writes, and another such owner may lose its disk. */

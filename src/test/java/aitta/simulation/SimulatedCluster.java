@@ -84,6 +84,7 @@ final class SimulatedCluster {
   private final Availability availability = new Availability(this);
   private DecisionTrigger trigger;
   private SimulatedBackup backup; // null in runs without a backup
+  private OwnersHaveCopiesCheck ownerCopies; // null before the first slow handoff
   private int reads;
   private double slowDisk;
   private boolean hasEndedSlowRequests;
@@ -302,6 +303,15 @@ final class SimulatedCluster {
   private void onDecision(ReplicaSet replicaSet) {
     log(() -> "decided: " + replicaSet);
     watch.check(replicaSet.range());
+    if (ownerCopies != null) {
+      ownerCopies.check();
+    }
+  }
+
+  void beforeMove() {
+    if (ownerCopies == null && has(Option.SLOW_HANDOFF)) {
+      ownerCopies = new OwnersHaveCopiesCheck(this, keys.get(0));
+    }
   }
 
   /** Returns the ring of a random running node, or null if no node is running. */

@@ -471,7 +471,9 @@ final class SimulatedNode {
               Optional.of(ring),
               List.of(),
               peers,
-              FeatureLevel.NEWEST,
+              cluster.has(Option.UNFINALIZED)
+                  ? new FeatureLevel(3, "2.0.0", "")
+                  : FeatureLevel.NEWEST,
               MemberDirectory.EMPTY);
     }
     return view;

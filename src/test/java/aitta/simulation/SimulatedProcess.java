@@ -9,7 +9,6 @@ import aitta.core.request.Request;
 import aitta.core.ring.Owners;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.control.DiskWatch;
-import aitta.server.cluster.handoff.StrongHandoff;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerTransport;
 import aitta.server.cluster.peer.Peers;
@@ -122,9 +121,7 @@ final class SimulatedProcess {
     this.metadata = new SimulatedMetadata(node, cluster);
     this.random = random;
     this.state = new NodeState(node, shared, () -> parts, disk);
-    StrongHandoff handoff = new StrongHandoff(owners, this::request);
-    BooleanSupplier isEmptied =
-        () -> state.isEmptied() && handoff.isDone(parts.logs().running().keySet());
+    BooleanSupplier isEmptied = () -> state.isEmptied() && parts.logHandoff().isDrained();
     this.decommission = new SimulatedDecommission(node, cluster, register, isEmptied);
   }
 
@@ -172,7 +169,8 @@ final class SimulatedProcess {
                     cluster.maxHintBytes(),
                     cluster.hintMaxAge(),
                     storage.raft().room(),
-                    cluster.has(Option.SCARCE_MEMORY)),
+                    cluster.has(Option.SCARCE_MEMORY),
+                    cluster.has(Option.SLOW_HANDOFF)),
                 executor.watch(
                     cluster.bug().executor(node, executor),
                     storage.raft()::isFull,

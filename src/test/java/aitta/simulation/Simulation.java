@@ -125,6 +125,7 @@ final class Simulation {
     } else if (action.kind().isOfClient()) {
       clients.act(action, random);
     } else if (action.kind().isMove()) {
+      cluster.beforeMove();
       operator.act(action, random);
     } else {
       faults.act(action, random);

@@ -32,8 +32,9 @@ public sealed interface Fact {
   record SnapshotInstalled(Position at) implements Fact {}
 
   /**
-   * The range has a new epoch (a new set of owners), or an owner of the previous epoch has left the
-   * cluster. A replica does not participate in an epoch until it has received this fact.
+   * The range has a new epoch (a new set of owners), an owner of the previous epoch has left the
+   * cluster, or the future owners have changed. A replica does not participate in an epoch until it
+   * has received this fact.
    */
   record Reconfigured(Members members) implements Fact {}
 
@@ -52,6 +53,12 @@ public sealed interface Fact {
     TICK,
     /** A whole snapshot has arrived, and the log has not changed since it was requested. */
     SNAPSHOT_RECEIVED,
+    /**
+     * A future owner should catch up with the leader, and a former owner should ask whether it is
+     * still needed. The caller repeats this signal, because messages may be lost.
+     */
+    CONTACT_LEADER,
+
     /** A client request to the leader has timed out. */
     LEADER_SILENT,
     /** This node should give up leadership, because it cannot write or is about to stop. */

@@ -24,22 +24,26 @@ import org.jspecify.annotations.Nullable;
 record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implements RaftRole {
   static final Follower WITHOUT_LEADER = new Follower(null, false);
 
+  /** How often a former owner asks whether its successor has the data. */
+  private static final int SUCCESSOR_POLL_MILLIS = 2_000;
+
   @Override
   public void received(RaftProtocol raft, NodeId from, Message.Body body) {
     if (!body.isFromLeader()) {
       return;
     }
     raft.follow(from);
-    if (body instanceof Committed committed && !raft.members.owners().contains(raft.self)) {
-      if (committed.last().epoch() == raft.state.epoch()) {
-        SnapshotTransfer.leave(raft);
-      } else {
-        // Keep this former owner's replica for now, because a candidate may still need its vote.
-        raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
+    if (!raft.members.owners().contains(raft.self) && !raft.isLearner()) {
+      if (raft.members.formerVoters().contains(raft.self)
+          && !raft.members.futureOwners().contains(raft.self)) {
+        retireIfReleased(raft, body);
       }
       return;
     }
-    boolean needsSnapshot = !raft.isWhole() || conflictsWithCommitted(raft, body);
+    boolean needsSnapshot =
+        !raft.isWhole()
+            || conflictsWithCommitted(raft, body)
+            || (raft.isLearner() && body instanceof SnapshotRequired);
     if (body instanceof Confirm confirm) {
       raft.send(from, new Confirmed(confirm.read()));
     } else if (body instanceof SnapshotRequired needed && !needsSnapshot) {
@@ -74,6 +78,17 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
     }
   }
 
+  /** Retires a former owner's replica if the leader no longer needs it, or asks again later. */
+  private static void retireIfReleased(RaftProtocol raft, Message.Body body) {
+    if (!(body instanceof Committed committed && committed.last().epoch() == raft.epoch())) {
+      raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS); // A candidate may still need its vote.
+    } else if (committed.last().index() == 0 && raft.state.table() != HardState.Table.COPYING) {
+      raft.wakeIn(SUCCESSOR_POLL_MILLIS);
+    } else {
+      SnapshotTransfer.leave(raft);
+    }
+  }
+
   private static void committed(RaftProtocol raft, NodeId from, Position last) {
     if (raft.entries.has(last)) {
       raft.commitIndex = Math.max(raft.commitIndex, last.index());
@@ -98,12 +113,15 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
   /**
    * Returns whether the leader's log conflicts with entries that this replica has committed. That
    * can happen only if, while this replica was offline, an operator accepted the loss of those
-   * entries or forced a change of owners.
+   * entries or forced a change of owners. A learner also has a conflict if all owners have returned
+   * from older disks.
    */
   private static boolean conflictsWithCommitted(RaftProtocol raft, Message.Body body) {
     Position own = raft.entries.at(raft.commitIndex);
     boolean hasMissedEpochs = own.epoch() + 1 < raft.state.epoch();
-    return (hasMissedEpochs || Recovering.isLossBetween(own.term(), raft.state.term()))
+    return (hasMissedEpochs
+            || raft.isLearner()
+            || Recovering.isLossBetween(own.term(), raft.state.term()))
         && positionsIn(body)
             .anyMatch(at -> at.index() <= raft.commitIndex && !matchesUpTo(raft, at));
   }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param first index of the no-op entry that starts this leader's term
  * @param firstBase the index up to which the log could be compacted when the term began
+ * @param peers the other owners, and the learners
  * @param announced what was last announced to the followers
  * @param transferTarget the target of a pending leadership transfer, or null
  */
@@ -152,7 +153,7 @@ record Leader(
           appended.index(),
           raft.entries.lastIndex());
       with(raft, from, peer.appended(appended.index()));
-      if (appended.index() >= first) {
+      if (appended.index() >= first && raft.members.owners().contains(from)) {
         Promise.note(raft, from, promise -> promise.has(raft.state.term(), appended.index()));
       }
     } else if (body instanceof AppendRejected lacks) {
@@ -190,15 +191,26 @@ record Leader(
 
   /** Sends an empty append to check whether a follower has all the entries that were sent to it. */
   void probe(RaftProtocol raft, NodeId id) {
-    // A former owner receives no entries. It only needs to know which entry was committed last.
     if (!peers.containsKey(id)) {
-      raft.send(id, new Committed(raft.applied(), 0));
+      boolean isFutureOwner = raft.members.futureOwners().contains(id);
+      raft.send(
+          id, isFutureOwner ? new SnapshotRequired(raft.entries.base()) : forFormerOwner(raft));
       return;
     }
     FollowerProgress peer = progress(id);
     long before = Math.max(peer.nextIndex() - 1, raft.entries.base().index());
     append(raft, id, before, List.of());
     with(raft, id, peer.sent(before));
+  }
+
+  /** A former owner receives no entries. It only needs to know whether it may delete its data. */
+  private Committed forFormerOwner(RaftProtocol raft) {
+    boolean isHandedOff =
+        raft.members.owners().stream()
+            .filter(id -> !id.equals(raft.self) && !raft.members.previousOwners().contains(id))
+            .allMatch(successor -> progress(successor).matchIndex() >= first);
+    Position applied = raft.applied();
+    return new Committed(isHandedOff ? applied : new Position(applied.epoch(), 0, 0), 0);
   }
 
   private static void append(RaftProtocol raft, NodeId to, long before, List<Entry> entries) {
@@ -210,13 +222,28 @@ record Leader(
   public void advance(RaftProtocol raft) {
     advanceCommitIndex(raft);
     raft.deliver();
-    advanceMinMatchIndex(raft);
-    for (NodeId id : peers.keySet()) {
+    followLearners(raft);
+    now(raft).advanceMinMatchIndex(raft);
+    for (NodeId id : now(raft).peers.keySet()) {
       now(raft).sendEntries(raft, id);
     }
     now(raft).confirmReads(raft);
     now(raft).handOver(raft);
     now(raft).setTimer(raft);
+  }
+
+  /** Starts to replicate to new learners, and stops replicating to former ones. */
+  private void followLearners(RaftProtocol raft) {
+    List<NodeId> owners = raft.members.owners();
+    if (raft.learners.isEmpty() && owners.containsAll(peers.keySet())) {
+      return;
+    }
+    Map<NodeId, FollowerProgress> changed = new TreeMap<>(peers);
+    changed.keySet().removeIf(id -> !owners.contains(id) && !raft.learners.contains(id));
+    raft.learners.forEach(
+        id -> changed.putIfAbsent(id, FollowerProgress.after(raft.entries.lastIndex())));
+    changed.remove(raft.self);
+    raft.become(new Leader(first, firstBase, changed, announced, reads, transferTarget));
   }
 
   /**
@@ -307,7 +334,7 @@ record Leader(
           .limit(raft.members.owners().size() / 2)
           .forEach(id -> raft.send(id, new Confirm(round.round())));
       with(raft, round);
-      if (peers.isEmpty()) {
+      if (raft.members.hasMajority(round.confirmed())) {
         now(raft).confirmReads(raft);
       }
     } else if (raft.members.hasMajority(reads.confirmed())) {
@@ -352,6 +379,7 @@ record Leader(
   void transferLeadership(RaftProtocol raft) {
     List<NodeId> reachable =
         peers.keySet().stream()
+            .filter(raft.members.owners()::contains)
             .filter(id -> !raft.isUnreachable(id) && !progress(id).isInstallingSnapshot())
             .toList();
     if (reachable.stream().allMatch(id -> progress(id).wasOffered())) {

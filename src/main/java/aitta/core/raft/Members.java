@@ -27,18 +27,44 @@ import java.util.Set;
  * @param previousOwners the owners of the previous epoch; empty in the first epoch
  * @param departed the previous owners that have left the cluster. Unlike a node that is down, they
  *     will never report their logs. This set may change within an epoch.
+ * @param futureOwners the other nodes on which the ring places the range. They may become {@link
+ *     Learners}. This set may also change within an epoch.
  */
 public record Members(
-    int epoch, List<NodeId> owners, List<NodeId> previousOwners, Set<NodeId> departed) {
+    int epoch,
+    List<NodeId> owners,
+    List<NodeId> previousOwners,
+    Set<NodeId> departed,
+    Set<NodeId> futureOwners) {
   public Members {
     owners = List.copyOf(owners);
     previousOwners = List.copyOf(previousOwners);
     departed = Set.copyOf(departed);
+    futureOwners = Set.copyOf(futureOwners);
+  }
+
+  /** Creates a configuration without future owners. */
+  public Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<NodeId> departed) {
+    this(epoch, owners, before, departed, Set.of());
   }
 
   /** Creates a configuration in which no former owner has left the cluster. */
   public Members(int epoch, List<NodeId> owners, List<NodeId> before) {
     this(epoch, owners, before, Set.of());
+  }
+
+  /** Returns a copy for a range that is to be owned by {@code target}. */
+  public Members movingTo(Collection<NodeId> target) {
+    Set<NodeId> future = new LinkedHashSet<>(target);
+    owners.forEach(future::remove);
+    return new Members(epoch, owners, previousOwners, departed, future);
+  }
+
+  /** Returns the voters, followed by the future owners. */
+  public Set<NodeId> participants() {
+    Set<NodeId> participants = all();
+    futureOwners.stream().sorted().forEach(participants::add);
+    return participants;
   }
 
   /** Returns all voters: the current owners, followed by the owners of the previous epoch. */

@@ -88,6 +88,7 @@ public record Message(int epoch, long term, Body body) {
    * Announces that all entries up to {@code last} are committed and on the leader's disk. It needs
    * no acknowledgement.
    *
+   * @param last for a former owner, the index is 0 while its successor lacks the data
    * @param minMatchIndex as in {@link Append}, so that followers compact their logs without further
    *     writes
    */

@@ -23,6 +23,9 @@ final class MessageDispatch {
       raft.reachable(from, true);
     }
     Body body = message.body();
+    if (body == Signal.COPYING) {
+      Learners.admit(raft, from);
+    }
     if (body.impliesNoLeader()
         && raft.role instanceof Follower follower
         && from.equals(follower.leader())) {

@@ -60,6 +60,7 @@ public final class RaftProtocol {
   StoredEntries stored;
 
   Members members;
+  Set<NodeId> learners = Set.of(); // may include this replica
   HardState state;
   LogOutline entries;
   List<Entry> unwritten = List.of(); // the entries after the last one on disk
@@ -141,6 +142,11 @@ public final class RaftProtocol {
 
   public boolean isLeader() {
     return role instanceof Leader;
+  }
+
+  /** Returns whether this replica is copying the range as a future owner. */
+  public boolean isLearner() {
+    return learners.contains(self);
   }
 
   /** Returns the current leader as far as this replica knows, which may be the replica itself. */
@@ -395,6 +401,8 @@ public final class RaftProtocol {
       if (role instanceof Follower follower && follower.leader() != null) {
         Election.pingLeader(this, follower.leader());
       }
+    } else if (signal == Fact.Signal.CONTACT_LEADER) {
+      Learners.contactLeader(this);
     } else if (signal == Fact.Signal.SNAPSHOT_RECEIVED) {
       SnapshotTransfer.begin(this);
       if (role instanceof Election.Candidate) {
@@ -464,10 +472,10 @@ public final class RaftProtocol {
   // ---- Operations used by the roles
 
   /**
-   * Removes nodes that are no longer voters from the unreachable set, because no {@link
+   * Removes nodes that no longer take part from the unreachable set, because no {@link
    * Fact.PeerBack} would ever arrive for them.
    */
-  void forgetNonVoters() {
+  void forgetOutsiders() {
     unreachable =
         unreachable.stream().filter(this::isOther).collect(Collectors.toUnmodifiableSet());
   }
@@ -619,7 +627,9 @@ public final class RaftProtocol {
 
   boolean isOther(NodeId node) {
     return !node.equals(self)
-        && (members.owners().contains(node) || members.formerVoters().contains(node));
+        && (members.owners().contains(node)
+            || members.formerVoters().contains(node)
+            || members.futureOwners().contains(node));
   }
 
   boolean isUnreachable(NodeId peer) {

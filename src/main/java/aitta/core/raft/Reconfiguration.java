@@ -4,7 +4,10 @@ import aitta.core.model.NodeId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Handles a change of the range's owners, and the departure of a former owner from the cluster. */
+/**
+ * Handles a change of the range's owners or future owners, and the departure of a former owner from
+ * the cluster.
+ */
 final class Reconfiguration {
   private Reconfiguration() {}
 
@@ -13,24 +16,50 @@ final class Reconfiguration {
    * also intersect every majority of the previous owners; see {@link Members}.
    */
   static void learn(RaftProtocol raft, Members next) {
+    boolean wasVoter = raft.members.all().contains(raft.self);
+    boolean wasFutureOwner = raft.members.futureOwners().contains(raft.self);
+    boolean isVoter = next.all().contains(raft.self);
     if (next.epoch() > raft.state.epoch()) {
       raft.promises = next.epoch() == raft.state.epoch() + 1 ? ofVoters(raft, next) : Map.of();
-      raft.members = next;
-      raft.forgetNonVoters();
+      adopt(raft, next);
       raft.state = raft.state.epoch(next.epoch());
       if (raft.role instanceof Recovering) {
         raft.wakeIn(0);
-      } else if (next.all().contains(raft.self)) {
+      } else if (isVoter && !wasVoter) {
+        // The disk may be a copy from before this node first voted, which only its peers can know.
+        raft.become(Recovering.begin(raft, false));
+        raft.wakeIn(0);
+      } else if (isVoter) {
         Election.begin(raft);
       } else {
-        raft.become(Follower.WITHOUT_LEADER);
-        SnapshotTransfer.leave(raft);
+        becomeNonVoter(raft);
       }
     } else if (next.epoch() == raft.state.epoch() && !next.equals(raft.members)) {
-      raft.members = next;
-      if (raft.role.equals(Follower.WITHOUT_LEADER) && next.all().contains(raft.self)) {
-        Election.startElectionTimer(raft);
+      adopt(raft, next);
+      boolean isCancelled = wasFutureOwner && !next.futureOwners().contains(raft.self);
+      if (isCancelled && !isVoter) {
+        becomeNonVoter(raft);
+      } else if (isVoter
+          && raft.role instanceof Follower
+          && (isCancelled || raft.leader().isEmpty())) {
+        Election.begin(raft);
       }
+    }
+  }
+
+  private static void adopt(RaftProtocol raft, Members next) {
+    raft.members = next;
+    raft.forgetOutsiders();
+    Learners.forgetFormer(raft);
+  }
+
+  /** A replica without a vote keeps its data only if it is a future owner. */
+  static void becomeNonVoter(RaftProtocol raft) {
+    raft.become(Follower.WITHOUT_LEADER);
+    if (!raft.members.futureOwners().contains(raft.self)) {
+      SnapshotTransfer.leave(raft);
+    } else if (raft.state.isLost() || raft.entries.last().equals(Position.START)) {
+      SnapshotTransfer.begin(raft);
     }
   }
 

@@ -151,8 +151,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   @Override
   public void advance(RaftProtocol raft) {
     if (!raft.members.all().contains(raft.self)) {
-      raft.become(Follower.WITHOUT_LEADER);
-      SnapshotTransfer.leave(raft);
+      Reconfiguration.becomeNonVoter(raft);
       return;
     }
     if (!isAccepted

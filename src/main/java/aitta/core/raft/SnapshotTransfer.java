@@ -17,7 +17,9 @@ final class SnapshotTransfer {
   /** Marks the state machine as incomplete, so that a snapshot will replace it. */
   static void begin(RaftProtocol raft) {
     HardState now = raft.state;
-    raft.state = now.recovered(now.term(), now.vote(), raft.newest(), HardState.Table.COPYING);
+    // No commit relies on the entries of a replica without a vote.
+    Position floor = raft.members.all().contains(raft.self) ? raft.newest() : now.floor();
+    raft.state = now.recovered(now.term(), now.vote(), floor, HardState.Table.COPYING);
   }
 
   /**

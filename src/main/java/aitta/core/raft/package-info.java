@@ -35,7 +35,8 @@
  *       up, so that leaders are spread as evenly as ranges.
  *   <li>Membership changes are numbered epochs that are agreed outside the log, not configuration
  *       entries (chapter 4). {@link aitta.core.raft.Members} defines which votes the first leader
- *       of an epoch needs.
+ *       of an epoch needs. A future owner first catches up without a vote; see {@link
+ *       aitta.core.raft.Learners}.
  *   <li>A replica may lose its disk or restart from an older copy. Replicas therefore record each
  *       other's votes and acknowledgements ({@link aitta.core.raft.Promise}), and a starting
  *       replica checks its state against those records. {@link aitta.core.raft.HardState#floor}

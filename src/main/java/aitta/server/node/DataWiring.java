@@ -14,7 +14,6 @@ import aitta.core.strong.BucketSize;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.control.DiskWatch;
-import aitta.server.cluster.handoff.StrongHandoff;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
@@ -95,6 +94,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -128,7 +128,6 @@ final class DataWiring {
   private final TransferRates throttling;
   private final RaftTables logTables;
   private final RaftSizes logSizes;
-  private final StrongHandoff logHandoff;
 
   /**
    * Creates and connects the components.
@@ -161,8 +160,7 @@ final class DataWiring {
 
     wiring = startEngines();
     logTables = new RaftTables(storage.store(), storage::logTable);
-    logSizes = new RaftSizes(logTables);
-    logHandoff = new StrongHandoff(shared.owners(), shared.peers()::request);
+    logSizes = wiring.logHandoff().sizes();
     replay = new StartupReplay(system, shared.owners(), wiring.local(), wiring.logs(), logTables);
 
     store = startStoreServices();
@@ -462,7 +460,9 @@ final class DataWiring {
    */
   void report(ClusterView view, List<Alert> alerts) {
     wiring.repair().compareReturned(reports.hintCounts(view).keySet());
-    NodeReport report = ownReport(alerts);
+    NodeReport report =
+        ownReport(
+            Stream.concat(alerts.stream(), wiring.repair().takeSpaceAlert().stream()).toList());
     for (NodeId node : view.peers().keySet()) {
       if (view.isReachable(node)) {
         shared.peers().ask(node, report, 0);
@@ -512,7 +512,7 @@ final class DataWiring {
    * strong buckets.
    */
   boolean isDrained() {
-    return wiring.local().isDrained() && logHandoff.isDone(wiring.logs().running().keySet());
+    return wiring.local().isDrained() && wiring.logHandoff().isDrained();
   }
 
   Leadership leadership() {

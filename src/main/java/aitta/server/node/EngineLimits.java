@@ -88,7 +88,7 @@ public record EngineLimits(
       long logBytes =
           node.settings().storage().raftLogBytesOn(storage.store().diskSpace().totalBytes());
       int ranges = node.view().get().knownRing().ranges();
-      // The four snapshot chunks that a node can hold may take a quarter of the account.
+      // The six snapshot chunks that a node can hold take less than half of the account.
       long inMemory = node.accounts().storing().capacity() / 16;
       // A batch becomes one event, which must fit into a segment of the journal.
       long inJournal = node.settings().journal().segmentBytes() / 4;

@@ -2,7 +2,9 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
+import aitta.core.raft.Members;
 import aitta.core.ring.Owners;
 import aitta.core.version.Dot;
 import aitta.server.cluster.changes.LogStarts;
@@ -18,6 +20,7 @@ import aitta.server.store.ConsistencyCheck;
 import aitta.server.store.Engines;
 import aitta.server.store.PeerRequests;
 import aitta.server.strong.execution.ExecutionResources;
+import aitta.server.strong.replica.RaftHandoff;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftSetup;
 import aitta.server.strong.replica.RaftStates;
@@ -25,8 +28,11 @@ import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.replica.RaftTransfers;
 import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.RaftSizes;
+import aitta.server.strong.table.RaftTables;
 import aitta.server.support.concurrent.Spawner;
 import aitta.server.support.memory.Accounts;
+import aitta.server.support.throttle.RateLimiter;
 import aitta.server.support.throttle.ResponseThrottle;
 import java.util.Objects;
 import java.util.Set;
@@ -49,6 +55,7 @@ public final class EngineWiring {
   private final LostRaftLogs lostLogs;
   private final Engines engines;
   private final RepairWiring repair;
+  private final RaftHandoff logHandoff;
 
   // The replicas start before this field is set, and read it on their own threads.
   private volatile @Nullable RaftRouter logs;
@@ -61,10 +68,26 @@ public final class EngineWiring {
     routes = new RouteTable(metadata::view, owners, metadata::spreadOf);
     local = new EventualWiring(setup, this::mayVote);
     lostLogs = setup.disk().lostLogs(owners);
-    logs = startRaft();
+    RateLimiter handoffRate =
+        new RateLimiter(setup.limits().repair().handoffRate(), setup.shared().clock().nanos());
+    RaftRouter router = startRaft(handoffRate);
+    logs = router;
+    RaftSizes sizes =
+        new RaftSizes(new RaftTables(setup.disk().raftStore(), setup.disk()::logTable));
+    logHandoff = new RaftHandoff(router, sizes, owners, this::hasLearners);
     local.startHints(routes);
     engines = startEngines();
-    repair = new RepairWiring(setup, local, logs);
+    repair = new RepairWiring(setup, local, logHandoff, handoffRate);
+  }
+
+  private boolean hasLearners() {
+    return setup.metadata().view().level().includes(FeatureLevel.FOURTH);
+  }
+
+  private Members membersOf(int range) {
+    Owners owners = setup.shared().owners();
+    Members voters = setup.instrumentation().voters(RaftSetup.membersOf(owners, range));
+    return hasLearners() ? voters.movingTo(owners.ring().target().get(range)) : voters;
   }
 
   /**
@@ -154,6 +177,10 @@ public final class EngineWiring {
     return lostLogs;
   }
 
+  public RaftHandoff logHandoff() {
+    return logHandoff;
+  }
+
   public RaftStatistics logStatistics() {
     return logStatistics;
   }
@@ -167,7 +194,7 @@ public final class EngineWiring {
   }
 
   /** Creates the actors for the Raft groups that store strong buckets, one group per range. */
-  private RaftRouter startRaft() {
+  private RaftRouter startRaft(RateLimiter handoffRate) {
     SharedContext shared = setup.shared();
     Instrumentation instrumentation = setup.instrumentation();
     EngineLimits.Raft limits = setup.limits().raft();
@@ -179,7 +206,7 @@ public final class EngineWiring {
                 shared.clock(),
                 shared.peers(),
                 setup.random(RandomUse.RAFT),
-                range -> instrumentation.voters(RaftSetup.membersOf(shared.owners(), range)),
+                this::membersOf,
                 setup.executor(),
                 instrumentation.execution(
                     ExecutionResources.of(
@@ -190,7 +217,8 @@ public final class EngineWiring {
                 new RaftTransfers(
                     setup.limits().accounts().storing(),
                     limits.minBatchBytes(),
-                    limits.maxBatchBytes()),
+                    limits.maxBatchBytes(),
+                    handoffRate),
                 setup.retention(),
                 new LogStarts(shared.self(), Dot.drawWriter(setup.random(RandomUse.RAFT_FEEDS))),
                 logStatistics,

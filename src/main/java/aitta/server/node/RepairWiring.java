@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 
+import aitta.api.Alert;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -20,16 +21,16 @@ import aitta.server.eventual.ownership.OwnershipRequestHandler;
 import aitta.server.eventual.ownership.ReplicaSupervisor;
 import aitta.server.node.Instrumentation.RandomUse;
 import aitta.server.store.admin.RepairRequestHandler;
-import aitta.server.strong.replica.RaftRouter;
+import aitta.server.strong.replica.RaftHandoff;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.TombstoneSettings;
-import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Props;
 
@@ -44,9 +45,10 @@ public final class RepairWiring {
   final OwnershipRequestHandler ownerAnswers;
   private final ActorRef<RepairScheduler.Command> repairs;
   private final ComparedEpochs comparedEpochs = new ComparedEpochs();
+  private final AtomicLong missingBytes = new AtomicLong();
   private volatile List<RangeTransfer> transfers = List.of();
 
-  RepairWiring(EngineSetup setup, EventualWiring local, RaftRouter logs) {
+  RepairWiring(EngineSetup setup, EventualWiring local, RaftHandoff raft, RateLimiter handoffRate) {
     ReplicaRouter router = local.router();
     EngineDisk disk = setup.disk();
     EngineLimits.Repair limits = setup.limits().repair();
@@ -59,8 +61,10 @@ public final class RepairWiring {
             RepairScheduler.create(
                 shared,
                 new RepairScheduler.Setup(
-                    lane(limits.repairRate(), limits.repairsAtOnce()),
-                    lane(limits.handoffRate(), limits.handoffsAtOnce()),
+                    new RepairScheduler.Lane(
+                        new RateLimiter(limits.repairRate(), shared.clock().nanos()),
+                        limits.repairsAtOnce()),
+                    new RepairScheduler.Lane(handoffRate, limits.handoffsAtOnce()),
                     replicas,
                     comparedEpochs,
                     sharedTransfers,
@@ -85,8 +89,8 @@ public final class RepairWiring {
             sharedTransfers,
             shared.owners(),
             router.peerPositions(),
-            logs);
-    ownerAnswers = startHandoff(setup, local, logs);
+            raft.logs());
+    ownerAnswers = startHandoff(setup, local, raft);
   }
 
   /** Starts the actors that remove deleted and expired data. */
@@ -113,7 +117,7 @@ public final class RepairWiring {
   }
 
   private OwnershipRequestHandler startHandoff(
-      EngineSetup setup, EventualWiring local, RaftRouter logs) {
+      EngineSetup setup, EventualWiring local, RaftHandoff raft) {
     ReplicaRouter router = local.router();
     Owners owners = shared.owners();
     ActorRef<ReplicaSupervisor.Command> supervisor =
@@ -125,7 +129,10 @@ public final class RepairWiring {
                     router.replicas(),
                     local::replica,
                     repairs,
+                    raft,
                     setup.disk()::isFull,
+                    () -> setup.disk().store().diskSpace().handoffBytes(),
+                    bytes -> missingBytes.accumulateAndGet(bytes, Math::max),
                     setup.limits().repair().handoffsAtOnce(),
                     now -> transfers = now)),
             Supervision::restartingKeepingChildren,
@@ -134,7 +141,7 @@ public final class RepairWiring {
     Consumer<ReplicaSet> notify =
         replicaSet -> {
           supervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
-          logs.learn(owners, replicaSet.range());
+          raft.logs().learn(owners, replicaSet.range());
           setup.metadata().decided(replicaSet);
         };
     owners.setListener(set -> setup.instrumentation().learned(set, () -> notify.accept(set)));
@@ -148,12 +155,20 @@ public final class RepairWiring {
         router.replicas(),
         comparedEpochs,
         supervisor,
-        local.mayVote());
+        local.mayVote(),
+        raft);
   }
 
-  private RepairScheduler.Lane lane(Rate rate, IntSupplier concurrency) {
-    RateLimiter pacer = new RateLimiter(rate, shared.clock().nanos());
-    return new RepairScheduler.Lane(pacer, concurrency);
+  /** Returns an alert if a transfer has been refused for lack of space since the last call. */
+  Optional<Alert> takeSpaceAlert() {
+    long bytes = missingBytes.getAndSet(0);
+    String node = shared.self().value();
+    String text =
+        "Ranges wait to move to %s, which needs at least %d MiB more disk space. Add space, or undo the change.";
+    return bytes == 0
+        ? Optional.empty()
+        : Optional.of(
+            Alert.warning(Alert.HANDOFF_SPACE, node, text.formatted(node, (bytes >> 20) + 1)));
   }
 
   /**

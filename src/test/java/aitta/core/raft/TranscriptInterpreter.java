@@ -32,6 +32,8 @@ import java.util.stream.Stream;
  * install-snapshot A from B  installs a current snapshot of B on A
  * notify A unreachable B     reports B to A as "unreachable", "reachable" or a "silent" leader
  * replace C with D           starts a new epoch on all replicas, with D instead of C
+ * place A B D                makes those of the nodes that are not owners future owners
+ * contact-leader D           makes the future owner D catch up
  * remove A                   removes A permanently and starts a new epoch without it
  * transfer-leadership A      asks A to transfer its leadership
  * stabilize                  completes writes and delivers messages until none are left
@@ -118,6 +120,8 @@ final class TranscriptInterpreter {
                       .stream())
               .toList();
       case "replace" -> replace(new NodeId(last), node);
+      case "place" -> place(Stream.of(words).skip(1).map(NodeId::new).toList());
+      case "contact-leader" -> input(node, Fact.Signal.CONTACT_LEADER);
       case "remove" -> leave(node);
       case "transfer-leadership" -> input(node, Fact.Signal.HAND_OVER);
       case "notify" -> input(node, peerStatus(new NodeId(last), words[2]));
@@ -131,9 +135,20 @@ final class TranscriptInterpreter {
     members = new Members(members.epoch() + 1, next, members.owners());
     List<String> lines = new ArrayList<>();
     logs.keySet().forEach(one -> lines.addAll(input(one, new Fact.Reconfigured(members))));
-    disks.put(node, StoredLog.EMPTY);
-    lines.addAll(start(node));
+    lines.addAll(startIfNew(node));
     return lines;
+  }
+
+  private List<String> place(List<NodeId> target) {
+    members = members.movingTo(target);
+    List<String> lines = new ArrayList<>();
+    logs.keySet().forEach(one -> lines.addAll(input(one, new Fact.Reconfigured(members))));
+    target.forEach(node -> lines.addAll(startIfNew(node)));
+    return lines;
+  }
+
+  private List<String> startIfNew(NodeId node) {
+    return disks.putIfAbsent(node, StoredLog.EMPTY) == null ? start(node) : List.of();
   }
 
   private List<String> leave(NodeId node) {

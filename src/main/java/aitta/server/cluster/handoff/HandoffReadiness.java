@@ -3,6 +3,7 @@ package aitta.server.cluster.handoff;
 import aitta.core.model.NodeId;
 import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.OwnerMessage.OwnerState;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,8 @@ final class HandoffReadiness {
   private final Set<NodeId> gone;
   private final Map<NodeId, OwnerState> ownerStates = new HashMap<>();
   private boolean filled;
+  private boolean hasRaftLog;
+  private boolean isRaftLogRequested; // by the latest request to the new owner
   private boolean taking = true; // whether the new owner is accepting data
 
   /**
@@ -77,6 +80,13 @@ final class HandoffReadiness {
 
   void recordState(NodeId owner, OwnerState answer) {
     ownerStates.put(owner, answer);
+    hasRaftLog |= answer.hasRaftLog();
+  }
+
+  /** Returns the next request for the new owner. Pass the response to {@link #filled}. */
+  OwnerMessage.Fill requestCopy(long id, NodeId self) {
+    isRaftLogRequested = hasRaftLog;
+    return new OwnerMessage.Fill(id, replicaSet, formerOwner().orElse(self), bytes(), hasRaftLog);
   }
 
   /** Records that an owner did not respond. */
@@ -155,7 +165,7 @@ final class HandoffReadiness {
       return Optional.of(unaware + " are in another epoch of the replica set");
     } else if (!catchingUp.isEmpty()) {
       return Optional.of(catchingUp + " have not caught up");
-    } else if (newOwner().isPresent() && !filled) {
+    } else if (newOwner().isPresent() && (!filled || hasRaftLog != isRaftLogRequested)) {
       return Optional.of(newOwner().get() + " is still copying the range");
     }
     return split.isEmpty()

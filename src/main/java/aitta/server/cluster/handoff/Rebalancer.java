@@ -266,16 +266,12 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
         ask(change, owner, id -> new OwnerMessage.FetchOwnerState(id, change.range));
       }
     }
-    change.filling |=
-        change.readiness.haveAllOwnersResponded() || areReachable(change.readiness.owners());
-    NodeId source = change.readiness.formerOwner().orElse(owners.self());
+    change.filling |= change.readiness.haveAllOwnersResponded();
     Optional<NodeId> newOwner = change.readiness.newOwner();
-    // Do not start a copy while owners are unreachable: it would take resources from changes that
-    // can complete.
+    // A copy starts only when all owners have responded. The size is unknown before that, and the
+    // copy would take resources from changes that can complete.
     if (change.filling && newOwner.isPresent()) {
-      ReplicaSet set = change.readiness.replicaSet();
-      long bytes = change.readiness.bytes();
-      ask(change, newOwner.get(), id -> new OwnerMessage.Fill(id, set, source, bytes));
+      ask(change, newOwner.get(), id -> change.readiness.requestCopy(id, owners.self()));
     }
     if (change.open.byId().isEmpty()) {
       decideNext(change);

@@ -12,19 +12,20 @@
  *       replica, which copies the range from one owner, compares it with the others by
  *       anti-entropy, and keeps synchronizing until it is needed ({@link
  *       aitta.server.eventual.ownership.NonOwnerReplica}). After an interruption, anti-entropy
- *       fetches only the missing keys.
- *   <li>When the new owner has its copy and the current owners have synchronized with each other,
- *       the next replica set is decided. An owner that has accepted the proposal is <em>sealed</em>
- *       until it learns the decision: its replica rejects writes and strict reads. This lasts one
- *       round trip and one fsync.
+ *       fetches only the missing keys. The new owner then catches up with the Raft log as a
+ *       learner.
+ *   <li>When the new owner has its copy in both engines and the current owners have synchronized
+ *       with each other, the next replica set is decided. An owner that has accepted the proposal
+ *       is <em>sealed</em> until it learns the decision: its replica rejects writes and strict
+ *       reads. This lasts one round trip and one fsync.
  *   <li>All nodes learn the new replica set from the driver, from any replica that they contact
  *       with an older epoch, or by gossip. Coordinators retry their pending requests in the new
  *       epoch.
  *   <li>The new owner accepts writes immediately. It serves strict reads once it has synchronized,
  *       in the new epoch, with enough owners to have every quorum write.
  *   <li>A former owner drops its replica when all reachable owners, and at least a quorum, have all
- *       of its data and have caught up. After 20 seconds, it is enough that a quorum has all of its
- *       data.
+ *       of its data and have caught up. After 20 seconds, it is enough that a quorum and its
+ *       successor have all of its data. Its Raft replica also waits for the successor.
  * </ol>
  *
  * <p>After a forced reconfiguration, the owners may lack writes that a quorum acknowledged, so none

@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
+import aitta.server.support.throttle.RateLimiter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,9 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class SharedTransfers {
   /** The memory suffices for this many pieces: two for each of two exchanges. */
   private static final int PIECES = 4;
-
-  /** The rate limit allows at least this many pieces per second, which keeps bursts short. */
-  private static final int PIECES_PER_SECOND = 8;
 
   /** Background work gets one part in this many of an account. */
   private static final int BACKGROUND_SHARE = 4;
@@ -77,7 +75,8 @@ public final class SharedTransfers {
 
   /** Returns the size of a piece that suits the link, the rate limit and the memory. */
   long pieceBytes(NodeId source, long bytesPerSecond) {
-    long ofRate = Math.max(LinkProgress.MIN_PIECE_BYTES, bytesPerSecond / PIECES_PER_SECOND);
+    long ofRate =
+        Math.max(LinkProgress.MIN_PIECE_BYTES, bytesPerSecond / RateLimiter.BURSTS_PER_SECOND);
     return Math.min(linkTo(source).pieceBytes(), Math.min(ofRate, maxPieceBytes));
   }
 

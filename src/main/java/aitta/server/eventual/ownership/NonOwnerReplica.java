@@ -243,6 +243,19 @@ final class NonOwnerReplica {
             || isHandedOff(nowMillis, reachable);
   }
 
+  /**
+   * Returns whether this is a former owner's replica whose successor lacks some of its data. No
+   * timeout ends that wait.
+   *
+   * @param members the members of the ring; a successor that was removed is not waited for
+   */
+  boolean awaitsSuccessor(Set<NodeId> members) {
+    return !pending
+        && replicaSet.owners().stream()
+            .filter(owner -> replicaSet.isNewOwner(owner) && members.contains(owner))
+            .anyMatch(successor -> !isHandedOffTo(successor) && !tooOldFor.contains(successor));
+  }
+
   private boolean isHandedOff(long nowMillis, Predicate<NodeId> reachable) {
     List<NodeId> there = replicaSet.owners().stream().filter(reachable).toList();
     boolean last =

@@ -1,6 +1,7 @@
 package aitta.server.eventual.ownership;
 
 import aitta.core.ring.Owners;
+import aitta.server.cluster.engine.RaftCopies;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.antientropy.ComparedEpochs;
@@ -25,7 +26,8 @@ public record OwnershipRequestHandler(
     Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas,
     ComparedEpochs epochs,
     ActorRef<ReplicaSupervisor.Command> supervisor,
-    IntPredicate isLogSettled) {
+    IntPredicate isLogSettled,
+    RaftCopies raft) {
   /**
    * Handles a request. The response, if there is one, may be sent asynchronously.
    *
@@ -59,7 +61,8 @@ public record OwnershipRequestHandler(
         replica.sealed(),
         replica.isCaughtUp() && isLogSettled.test(ask.range()),
         replica.statistics().keys(),
-        replica.statistics().bytes(),
-        epochs.with(ask.range(), replica.replicaSet().epoch()));
+        replica.statistics().bytes() + raft.bytes(ask.range()),
+        epochs.with(ask.range(), replica.replicaSet().epoch()),
+        raft.exists(ask.range()));
   }
 }

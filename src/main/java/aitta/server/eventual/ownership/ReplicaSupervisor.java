@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.engine.RaftCopies;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -31,6 +32,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -73,6 +76,8 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
    * @param replicas this node's replicas by range; only this actor modifies the map, and any thread
    *     may read it
    * @param replica creates the behavior of a replica that stores its rows in the given table
+   * @param handoffBytes the free disk space that transfers may use
+   * @param onNoSpace receives the number of missing bytes whenever a range does not fit
    * @param concurrency maximum number of pending replicas that are filled concurrently
    * @param published receives the list of incoming range transfers whenever it may have changed
    */
@@ -81,15 +86,20 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas,
       Function<TableId, Behavior<ReplicaGuardian.Command>> replica,
       ActorRef<RepairScheduler.Command> repairs,
+      RaftCopies raft,
       BooleanSupplier diskFull,
+      LongSupplier handoffBytes,
+      LongConsumer onNoSpace,
       IntSupplier concurrency,
       Consumer<List<RangeTransfer>> published) {}
 
-  /** The progress of a range transfer to this node, for status reports. */
+  /** The progress of a range transfer to this node, in both engines. */
   private static final class Progress {
     private final NodeId source;
     private final long startMillis;
     private long total;
+    private long done;
+    private boolean awaitsRaft;
 
     private Progress(NodeId source, long startMillis) {
       this.source = source;
@@ -108,6 +118,9 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
    * node.
    */
   private static final Duration LONG_INTERVAL = Duration.ofMillis(250);
+
+  /** A range takes twice its size for a while: as journal events or chunks, and as rows. */
+  private static final int COPIES_ON_DISK = 2;
 
   private final TimerScheduler<Command> timers;
   private final SharedContext shared;
@@ -252,25 +265,46 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   private Behavior<Command> onFill(Fill message) {
     OwnerMessage.Fill fill = message.request();
     owners.learn(fill.replicaSet());
+    boolean isRefused = setup.diskFull().getAsBoolean() || !beginCopy(fill);
     boolean filled = isFilled(fill);
     message
         .replyTo()
         .tell(
-            filled || !setup.diskFull().getAsBoolean()
+            filled || !isRefused
                 ? new OwnerMessage.FillStatus(fill.id(), filled)
                 : fill.refusal(PeerMessage.Reason.DISK, "range " + fill.range()));
     publish();
     return this;
   }
 
-  private boolean isFilled(OwnerMessage.Fill fill) {
+  /**
+   * Creates a pending replica, unless the range has a replica or must wait for other transfers. An
+   * old replica of the range must be dropped first.
+   *
+   * @return false if the range would not fit even without other transfers
+   */
+  private boolean beginCopy(OwnerMessage.Fill fill) {
     int range = fill.range();
-    ReplicaSet replicaSet = owners.replicaSet(range);
-    if (replicaSet.epoch() > fill.replicaSet().epoch() || replicaSet.isOwner(owners.self())) {
-      return replicaSet.isOwner(owners.self());
+    if (isOutdated(fill) || setup.replicas().containsKey(range)) {
+      return true;
     }
-    NonOwnerReplica nonOwner = nonOwnerReplicas.get(range);
-    if (nonOwner == null && !setup.replicas().containsKey(range) && hasRoom()) {
+    List<Integer> copying = nonOwnerReplicas.keySet().stream().filter(this::isCopying).toList();
+    if (copying.size() >= setup.concurrency().getAsInt()) {
+      return true;
+    }
+    long left = setup.handoffBytes().getAsLong() - COPIES_ON_DISK * fill.bytes();
+    if (left < 0) {
+      setup.onNoSpace().accept(-left);
+      return false;
+    }
+    long promised =
+        copying.stream()
+            .map(progress::get)
+            .filter(Objects::nonNull)
+            .mapToLong(one -> one.total)
+            .sum();
+    if (left >= COPIES_ON_DISK * promised) {
+      ReplicaSet replicaSet = owners.replicaSet(range);
       getContext()
           .getLog()
           .info(
@@ -278,27 +312,38 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
               range,
               fill.bytes(),
               replicaSet);
-      nonOwner = new NonOwnerReplica(replicaSet, true, owners::localFirst, millis());
-      add(range, nonOwner);
-      progress.put(range, new Progress(fill.giver(), millis()));
+      add(range, new NonOwnerReplica(replicaSet, true, owners::localFirst, millis()));
       begin(range, newTable(range, replicaSet.epoch() + 1));
     }
-    if (nonOwner == null || !nonOwner.isPending()) {
-      // No transfer can start yet: either this node has no capacity, or its old replica of the
-      // range must be dropped first.
-      return false;
-    }
-    nonOwner.wanted(millis());
-    progress.computeIfAbsent(range, r -> new Progress(fill.giver(), millis())).total = fill.bytes();
-    return nonOwner.isFilled();
+    return true;
   }
 
-  private boolean hasRoom() {
-    long filling =
-        nonOwnerReplicas.values().stream()
-            .filter(one -> one.isBeingFilled(owners::isReachable))
-            .count();
-    return filling < setup.concurrency().getAsInt() && !setup.diskFull().getAsBoolean();
+  private boolean isOutdated(OwnerMessage.Fill fill) {
+    return owners.replicaSet(fill.range()).epoch() > fill.replicaSet().epoch()
+        || owners.owns(fill.range());
+  }
+
+  /** Returns whether a range counts against the limits. One that waits for an owner does not. */
+  private boolean isCopying(int range) {
+    Progress one = progress.get(range);
+    return Objects.requireNonNull(nonOwnerReplicas.get(range)).isBeingFilled(owners::isReachable)
+        || (one != null
+            && one.awaitsRaft
+            && owners.of(range).stream().allMatch(owners::isReachable));
+  }
+
+  /** The Raft log comes second, because its leader has to keep entries for a learner. */
+  private boolean isFilled(OwnerMessage.Fill fill) {
+    int range = fill.range();
+    NonOwnerReplica nonOwner = nonOwnerReplicas.get(range);
+    if (isOutdated(fill) || nonOwner == null || !nonOwner.isPending()) {
+      return owners.owns(range);
+    }
+    nonOwner.wanted(millis());
+    Progress one = progress.computeIfAbsent(range, r -> new Progress(fill.giver(), millis()));
+    one.total = fill.bytes();
+    one.awaitsRaft = fill.hasRaftLog() && !(nonOwner.isFilled() && setup.raft().catchUp(range));
+    return nonOwner.isFilled() && !one.awaitsRaft;
   }
 
   private void advanceNonOwner(int range) {
@@ -310,7 +355,8 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     Objects.requireNonNull(nonOwner).setIncarnation(replica.status().incarnation());
     nonOwner.placedHere(owners.ring().target().get(range).contains(owners.self()));
     nonOwner.keepWhileOwnerUnreachable(millis(), owners::isReachable);
-    if (nonOwner.canBeDropped(millis(), owners::isReachable)) {
+    if (nonOwner.canBeDropped(millis(), owners::isReachable)
+        && !nonOwner.awaitsSuccessor(owners.members())) {
       end(range, nonOwner);
       return;
     }
@@ -375,8 +421,10 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   }
 
   private RangeTransfer transfer(int range, Progress one) {
-    long done =
+    long eventual =
         setup.statistics().of(range).map(replica -> replica.statistics().bytes()).orElse(0L);
+    one.done = Math.max(one.done, eventual + setup.raft().bytes(range));
+    long done = one.done;
     long total = Math.max(one.total, done);
     long rate = done * 1000 / Math.max(1, millis() - one.startMillis);
     return new RangeTransfer(

@@ -59,7 +59,10 @@ final class Alerts {
           "Strict quorums and strong buckets fail in %d of %d ranges, which have no reachable majority of owners.";
       all.add(critical("no-majority", "", text.formatted(failing, view.knownRing().ranges())));
     }
-    heldUpBy.forEach(one -> all.add(warning("handoff-blocked", one.node(), one.describeMoves())));
+    // Every new owner catches up briefly, and that has an alert of its own.
+    heldUpBy.stream()
+        .filter(one -> one.reason() != HeldUpBy.Reason.CATCHING_UP)
+        .forEach(one -> all.add(warning("handoff-blocked", one.node(), one.describeMoves())));
     return all.stream().distinct().sorted(Comparator.comparing(Alert::severity)).toList();
   }
 
@@ -71,7 +74,7 @@ final class Alerts {
     }
     if (node.catchingUp() > 0) {
       String text =
-          "Node %s is catching up in %d of its ranges. If that never ends although all owners are up, run: aitta repair --accept-loss --dry-run";
+          "Node %s is catching up in %d of its ranges. That needs no action while the number falls; otherwise see the troubleshooting guide.";
       all.add(warning("catching-up", id, text.formatted(id, node.catchingUp())));
     }
     if (node.region() == null) {

@@ -1,5 +1,6 @@
 package aitta.server.store.admin;
 
+import aitta.api.Alert;
 import aitta.api.ClusterReport;
 import aitta.api.ExplainReport;
 import aitta.api.HeldUpBy;
@@ -94,7 +95,10 @@ public final class Reports {
     for (NodeId id : ring.members().keySet()) {
       if (!view.isReachable(id)) {
         reasons.put(id, HeldUpBy.Reason.UNREACHABLE);
-      } else if (reports.of(id).diskFull()) {
+      } else if (reports.of(id).diskFull()
+          || reports.of(id).alerts().stream()
+              .map(Alert::kind)
+              .anyMatch(Alert.HANDOFF_SPACE::equals)) {
         reasons.put(id, HeldUpBy.Reason.DISK_FULL);
       } else if (reports.of(id).catchingUp() > 0) {
         reasons.put(id, HeldUpBy.Reason.CATCHING_UP);

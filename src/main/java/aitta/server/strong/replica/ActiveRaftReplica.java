@@ -73,6 +73,7 @@ final class ActiveRaftReplica {
   private final SnapshotReceiver snapshotReceiver;
   private final SnapshotSender snapshotSender;
   private final HoleFiller filler;
+  private final LearnerProgress learner;
   private final TableRebuild rebuild;
   private final EntryLoader loader;
   private final Permit receivedEntries;
@@ -125,6 +126,7 @@ final class ActiveRaftReplica {
             setup.random());
     requests = new ClientRequests(table, setup, raft, this::step, self, timers);
     disks = new DiskAvoidance(setup, raft, this::step);
+    learner = new LearnerProgress(range, setup, raft);
     batchAt = state.at();
     filler =
         new HoleFiller(
@@ -138,6 +140,7 @@ final class ActiveRaftReplica {
             setup.peers(),
             setup.clock(),
             setup.transfers(),
+            raft::isLearner,
             self.narrow(),
             millis -> startTimer(Timeout.SNAPSHOT_CHUNK, millis));
     receivedEntries = setup.transfers().received().open(range);
@@ -175,6 +178,8 @@ final class ActiveRaftReplica {
       report.replyTo().tell(ReplicaProgress.of(raft));
     } else if (command instanceof OwnersChanged changed) {
       reconfigure(changed.members());
+    } else if (command == RaftReplica.ContactLeader.INSTANCE) {
+      step(Fact.Signal.CONTACT_LEADER);
     } else if (command == TransferLeadership.INSTANCE) {
       step(Fact.Signal.HAND_OVER);
     } else if (command == AcceptLoss.INSTANCE) {
@@ -241,6 +246,7 @@ final class ActiveRaftReplica {
       }
     }
     step(new Fact.Received(from, message));
+    learner.received(message);
     if (events.isInFlight() && publishedConfirmation != null) {
       publishedConfirmation
           .signOfLife(message)
@@ -284,7 +290,7 @@ final class ActiveRaftReplica {
     reachable = nodes;
     Members members = setup.members().apply(range);
     reconfigure(members);
-    for (NodeId owner : members.all()) {
+    for (NodeId owner : members.participants()) {
       if (before.contains(owner) != nodes.contains(owner)) {
         step(nodes.contains(owner) ? new Fact.PeerBack(owner) : new Fact.PeerGone(owner));
       }
@@ -383,6 +389,7 @@ final class ActiveRaftReplica {
       rebuild.close();
       rebuild.deleteDetached();
       events.discardObjects(true);
+      setup.states().retiredInEpoch.put(range, raft.epoch());
     } else if (notification instanceof Effects.RebuildTable wanted) {
       events.discardObjects(false);
       snapshotReceiver.end();
@@ -420,6 +427,7 @@ final class ActiveRaftReplica {
       requests.onRowsFilled();
     }
     requests.advance();
+    learner.publish(!setup.store().holes(table).isEmpty());
     serveSnapshots();
     EventBatch batch = nextBatch();
     recountReceivedEntries();
@@ -548,6 +556,7 @@ final class ActiveRaftReplica {
     setup.states().noteConfirmation(range, null);
     requests.close();
     setup.diskBudget().release(range);
+    learner.reset();
     loader.close();
     filler.close();
     rebuild.close();

@@ -121,6 +121,11 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
 
   public record OwnersChanged(Members members) implements Command {}
 
+  /** Makes a future owner catch up, or a former owner ask whether it is still needed. */
+  enum ContactLeader implements Command {
+    INSTANCE
+  }
+
   /** Hands the leadership to another owner, because this node is about to stop. */
   public enum TransferLeadership implements Command {
     INSTANCE

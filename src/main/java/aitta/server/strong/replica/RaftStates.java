@@ -23,6 +23,10 @@ public final class RaftStates {
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
   // The ranges whose journal events cannot be replayed, until their tables have been repaired.
   final Set<Integer> unreplayable = ConcurrentHashMap.newKeySet();
+  // For each learner, the monotonic time at which it last reached its leader's commit index.
+  final Map<Integer, Long> learnerCaughtUpNanos = new ConcurrentHashMap<>();
+  // For each range that has moved away, the newest epoch that is known not to need this node.
+  final Map<Integer, Integer> retiredInEpoch = new ConcurrentHashMap<>();
   private final Set<Integer> opened = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Confirmation> confirmations = new ConcurrentHashMap<>();
   private volatile Set<NodeId> reachable = Set.of();

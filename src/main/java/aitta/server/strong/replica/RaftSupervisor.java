@@ -233,7 +233,9 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
 
   /** A forced removal starts the replicas of unused ranges just before their loss is accepted. */
   private static boolean outlastsHold(RaftReplica.Command command) {
-    return command instanceof RaftReplica.RaftMessage || command == RaftReplica.AcceptLoss.INSTANCE;
+    return command instanceof RaftReplica.RaftMessage
+        || command == RaftReplica.AcceptLoss.INSTANCE
+        || command == RaftReplica.ContactLeader.INSTANCE;
   }
 
   private void refuseHeld(int range) {

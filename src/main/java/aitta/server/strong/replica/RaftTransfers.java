@@ -2,9 +2,9 @@ package aitta.server.strong.replica;
 
 import aitta.core.model.NodeId;
 import aitta.server.support.memory.Account;
+import aitta.server.support.throttle.RateLimiter;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The memory and the links that the Raft replicas of a node share while replicas catch up. This
@@ -19,7 +19,9 @@ public final class RaftTransfers {
   private final int minBatchBytes;
   private final int maxBatchBytes;
   private final TransferSlots snapshots = new TransferSlots(AT_ONCE);
-  private final AtomicLong stagedBytes = new AtomicLong();
+  private final TransferSlots learnerSnapshots = new TransferSlots(AT_ONCE);
+  private final RateLimiter handoff;
+  private final Map<Integer, Long> stagedBytes = new ConcurrentHashMap<>();
   private final Map<NodeId, BatchSize> chunkSizes = new ConcurrentHashMap<>();
   private final Map<NodeId, TransferSlots> appends = new ConcurrentHashMap<>();
   private final Map<NodeId, BatchSize> appendSizes = new ConcurrentHashMap<>();
@@ -31,8 +33,10 @@ public final class RaftTransfers {
    * @param minBatchBytes the size of snapshot chunks and of batches of entries on the slowest links
    * @param maxBatchBytes their size on the fastest links, and the limit for the entries that a
    *     replica applies at once. A batch exceeds a size only if it has a single row or entry
+   * @param handoff limits the snapshots of learners, together with the handoff of eventual data
    */
-  public RaftTransfers(Account memory, int minBatchBytes, int maxBatchBytes) {
+  public RaftTransfers(Account memory, int minBatchBytes, int maxBatchBytes, RateLimiter handoff) {
+    this.handoff = handoff;
     this.memory = memory;
     this.received = new ReceivedEntries(memory);
     this.minBatchBytes = minBatchBytes;
@@ -60,9 +64,27 @@ public final class RaftTransfers {
     return snapshots;
   }
 
-  /** Changes the total size of the snapshots that this node receives, and returns the new total. */
-  long addStagedBytes(long change) {
-    return stagedBytes.addAndGet(change);
+  /** Learners have slots of their own, so that no owner waits behind a throttled transfer. */
+  TransferSlots learnerSnapshots() {
+    return learnerSnapshots;
+  }
+
+  RateLimiter handoff() {
+    return handoff;
+  }
+
+  /** Counts a chunk, and returns the total size of the snapshots that this node receives. */
+  long addStagedBytes(int range, long bytes) {
+    stagedBytes.merge(range, bytes, Long::sum);
+    return stagedBytes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  long stagedBytes(int range) {
+    return stagedBytes.getOrDefault(range, 0L);
+  }
+
+  void clearStagedBytes(int range) {
+    stagedBytes.remove(range);
   }
 
   BatchSize chunksFrom(NodeId leader) {

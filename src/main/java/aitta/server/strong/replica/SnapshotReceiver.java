@@ -16,6 +16,7 @@ import aitta.server.support.memory.Permit;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,8 @@ final class SnapshotReceiver {
     /** The next chunk is requested as soon as there is a slot. */
     READY,
     REQUESTED,
+    /** The next chunk waits for the rate limit. */
+    THROTTLED,
     /** Either node has refused, and the transfer starts over when the timer fires. */
     REFUSED
   }
@@ -73,7 +76,8 @@ final class SnapshotReceiver {
   private final RaftTransfers transfers;
   private final ActorRef<RaftReplica.Command> replica;
   private final LongConsumer startTimer;
-  private final TransferSlots.Slot slot;
+  private final BooleanSupplier isLearner;
+  private final int range;
   private final Permit permit;
   private @Nullable ReceivedChunk part; // null while no installation is running
   private @Nullable NodeId leader; // null while no transfer is running
@@ -82,13 +86,15 @@ final class SnapshotReceiver {
   private byte[] from = new byte[0]; // the row at which the next chunk starts
   private long requestId; // of the request for that chunk, or 0
   private long requestedNanos;
-  private long stagedBytes;
+  private TransferSlots.Slot slot;
   private int silentRequests;
   private Runnable keepAlive = () -> {};
 
   /**
    * Creates an idle receiver.
    *
+   * @param isLearner whether the transfer is a handoff, which has a rate limit and leaves disk
+   *     space for clients
    * @param replica receives the leader's responses for {@link #take}, and {@link
    *     RaftReplica.Resume} for {@link #resume}
    * @param startTimer schedules a call of {@link #onTimeout} after a number of milliseconds,
@@ -99,6 +105,7 @@ final class SnapshotReceiver {
       Peers peers,
       NodeClock clock,
       RaftTransfers transfers,
+      BooleanSupplier isLearner,
       ActorRef<RaftReplica.Command> replica,
       LongConsumer startTimer) {
     this.staged = staged;
@@ -107,8 +114,16 @@ final class SnapshotReceiver {
     this.transfers = transfers;
     this.replica = replica;
     this.startTimer = startTimer;
-    slot = transfers.snapshots().newSlot(() -> replica.tell(RaftReplica.Resume.INSTANCE));
+    this.isLearner = isLearner;
+    range = staged.rows().table().range();
     permit = transfers.memory().newPermit();
+    slot = newSlot();
+  }
+
+  private TransferSlots.Slot newSlot() {
+    TransferSlots slots =
+        isLearner.getAsBoolean() ? transfers.learnerSnapshots() : transfers.snapshots();
+    return slots.newSlot(() -> replica.tell(RaftReplica.Resume.INSTANCE));
   }
 
   /** Continues an installation that a restart has interrupted, or deletes leftover chunks. */
@@ -133,6 +148,7 @@ final class SnapshotReceiver {
     if (part == null && !source.equals(leader)) {
       end();
       leader = source;
+      slot = newSlot();
       resume();
     } else if (silentRequests > 0) {
       silentRequests = 0; // The leader is back after an outage.
@@ -151,7 +167,16 @@ final class SnapshotReceiver {
   /** Requests the next chunk if that is possible now. */
   void resume() {
     if (leader != null && phase == Phase.READY && slot.acquire()) {
-      request(leader);
+      long waitNanos =
+          isLearner.getAsBoolean() && requestId == 0
+              ? transfers.handoff().waitNanos(transfers.handoff().burstBytes(), clock.nanos())
+              : 0;
+      if (waitNanos == 0) {
+        request(leader);
+      } else {
+        phase = Phase.THROTTLED;
+        startTimer.accept(TimeUnit.NANOSECONDS.toMillis(waitNanos));
+      }
     }
   }
 
@@ -163,8 +188,10 @@ final class SnapshotReceiver {
     }
     phase = Phase.REQUESTED;
     int millis = REPEAT_MILLIS << Math.min(silentRequests, MAX_REPEAT_DOUBLINGS);
-    int range = staged.rows().table().range();
     int maxBytes = transfers.chunksFrom(source).bytes();
+    if (isLearner.getAsBoolean()) {
+      maxBytes = (int) Math.min(maxBytes, transfers.handoff().burstBytes());
+    }
     peers.ask(source, new StrongMessage.FetchObjects(requestId, range, from, maxBytes), millis);
     startTimer.accept(millis);
   }
@@ -191,6 +218,9 @@ final class SnapshotReceiver {
       if (at == null || at.equals(rows.at())) {
         long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - requestedNanos);
         transfers.chunksFrom(source).completed(page.part().length, millis);
+        if (isLearner.getAsBoolean()) {
+          transfers.handoff().sent(page.part().length, clock.nanos());
+        }
         if (!claimSpace(page.part().length)) {
           startOver(source, NO_SPACE_MILLIS);
           return null;
@@ -201,7 +231,6 @@ final class SnapshotReceiver {
         phase = Phase.READY;
         if (from.length == 0) {
           // A leader of release 1.1.0 keeps the later entries only while it gets chunk requests.
-          int range = staged.rows().table().range();
           StrongMessage.FetchObjects noRows =
               new StrongMessage.FetchObjects(reply.id(), range, SnapshotChunk.END, 1);
           keepAlive = () -> peers.ask(source, noRows, 0);
@@ -218,21 +247,25 @@ final class SnapshotReceiver {
 
   /**
    * Counts a chunk, and returns whether the disk has room for the installation, which writes all
-   * chunks a second time. Only a small snapshot may use the reserve: after a bulk delete, it is the
-   * only way for this replica to free space.
+   * chunks a second time. Only an owner's small snapshot may use the reserve: after a bulk delete,
+   * it is the only way for this replica to free space.
    */
   private boolean claimSpace(int bytes) {
-    stagedBytes += bytes;
-    long ofAllRanges = transfers.addStagedBytes(bytes);
+    long ofAllRanges = transfers.addStagedBytes(range, bytes);
+    long stagedBytes = transfers.stagedBytes(range);
     DiskSpace disk = staged.rows().store().diskSpace();
-    if (ofAllRanges <= disk.usableBytes() - disk.reserveBytes()
-        || stagedBytes <= disk.spareBytes()) {
+    boolean fits =
+        isLearner.getAsBoolean()
+            ? ofAllRanges <= disk.handoffBytes()
+            : ofAllRanges <= disk.usableBytes() - disk.reserveBytes()
+                || stagedBytes <= disk.spareBytes();
+    if (fits) {
       return true;
     }
     LOG.warn(
         "range {}: the disk has no room to install a snapshot of at least {} bytes ({} bytes are free,"
             + " and the reserve is {}); retrying in {} s. Add disk space or delete data",
-        staged.rows().table().range(),
+        range,
         stagedBytes,
         disk.usableBytes(),
         disk.reserveBytes(),
@@ -255,7 +288,7 @@ final class SnapshotReceiver {
   }
 
   void onTimeout() {
-    if (phase == Phase.REQUESTED || phase == Phase.REFUSED) {
+    if (phase != Phase.READY) {
       if (phase == Phase.REQUESTED && ++silentRequests >= MAX_SILENT_REQUESTS) {
         slot.release();
       }
@@ -295,8 +328,7 @@ final class SnapshotReceiver {
   /** Stops all work, but keeps the chunks for {@link #recover}. */
   void close() {
     closeRequest();
-    transfers.addStagedBytes(-stagedBytes);
-    stagedBytes = 0;
+    transfers.clearStagedBytes(range);
     slot.release();
     part = null;
     permit.shrinkTo(0);

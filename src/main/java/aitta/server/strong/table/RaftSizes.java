@@ -71,6 +71,12 @@ public final class RaftSizes {
     }
   }
 
+  /** Returns the size of a range's values at the last call of {@link #measure}, or 0. */
+  public long bytesOf(int range) {
+    Measured measured = last.get(tables.of(range));
+    return measured == null ? 0 : measured.size().bytes();
+  }
+
   /** Returns the live bytes of each table at the last call of {@link #measure}. */
   public Map<TableId, Long> liveBytes() {
     Map<TableId, Long> sizes = new HashMap<>();

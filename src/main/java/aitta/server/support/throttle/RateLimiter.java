@@ -17,6 +17,9 @@ public final class RateLimiter {
    */
   static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** A transfer takes at least this many steps per second, which keeps its bursts short. */
+  public static final int BURSTS_PER_SECOND = 8;
+
   private static final double SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final Rate rate;
@@ -39,6 +42,11 @@ public final class RateLimiter {
     settle(nowNanos);
     owedBytes += bytes;
     rate.sent(bytes);
+  }
+
+  /** Returns the size of the pieces in which a transfer should proceed. */
+  public long burstBytes() {
+    return rate.bytesPerSecond() / BURSTS_PER_SECOND;
   }
 
   /** Returns the current limit. */

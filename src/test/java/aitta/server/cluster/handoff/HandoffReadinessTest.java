@@ -23,7 +23,7 @@ class HandoffReadinessTest {
 
   private static OwnerState ownerState(
       ReplicaSet list, boolean sealed, boolean caughtUp, NodeId... compared) {
-    return new OwnerState(1, list, sealed, caughtUp, 10, 1000, List.of(compared));
+    return new OwnerState(1, list, sealed, caughtUp, 10, 1000, List.of(compared), false);
   }
 
   private void allAreCompared() {

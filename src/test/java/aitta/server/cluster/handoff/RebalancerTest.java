@@ -154,7 +154,8 @@ class RebalancerTest {
       boolean sealed =
           statistics.of(ask.range()).filter(ReplicaStatistics.ReplicaSummary::sealed).isPresent();
       reply.tell(
-          new OwnerMessage.OwnerState(ask.id(), list, sealed, true, 1, 1, List.of(SELF, B, C)));
+          new OwnerMessage.OwnerState(
+              ask.id(), list, sealed, true, 1, 1, List.of(SELF, B, C), false));
     } else if (request instanceof OwnerMessage.Fill fill) {
       reply.tell(
           full.contains(node)

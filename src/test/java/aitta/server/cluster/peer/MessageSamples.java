@@ -332,7 +332,7 @@ final class MessageSamples {
     all.put("accept", new OwnerMessage.Accept(41, proposal, list));
     all.put("decided", new OwnerMessage.Decided(0, list));
     all.put("ask-stands", new OwnerMessage.FetchOwnerState(42, 17));
-    all.put("fill", new OwnerMessage.Fill(43, list, NODE, 1L << 40));
+    all.put("fill", new OwnerMessage.Fill(43, list, NODE, 1L << 40, false));
     all.put("promised", new OwnerMessage.Voted(40, new Acceptor.Promised(accepted)));
     all.put("promised-first", new OwnerMessage.Voted(40, new Acceptor.Promised(null)));
     all.put("sealed", new OwnerMessage.Voted(41, new Acceptor.Sealed()));
@@ -340,7 +340,8 @@ final class MessageSamples {
     all.put("decided-already", new OwnerMessage.Voted(41, new Acceptor.Decided(list)));
     all.put("unaware", new OwnerMessage.Voted(41, new Acceptor.Unaware(300)));
     all.put(
-        "stands", new OwnerMessage.OwnerState(42, list, true, false, 300, 1L << 40, List.of(NODE)));
+        "stands",
+        new OwnerMessage.OwnerState(42, list, true, false, 300, 1L << 40, List.of(NODE), false));
     all.put("fill-is", new OwnerMessage.FillStatus(43, true));
     all.put("list-is", new OwnerMessage.NewerReplicaSet(44, list));
     return all;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -240,5 +241,18 @@ class NonOwnerReplicaTest {
   void emptyReplicaIsFilledFromItsOwnRegion() {
     NonOwnerReplica replica = new NonOwnerReplica(OWNERS, true, nodes -> List.of(C, A, B), 0);
     assertThat(replica.begin(0, ALL)).containsExactly(C);
+  }
+
+  @Test
+  void formerOwnerWaitsForItsSuccessorUnlessThatIsRemoved() {
+    retiring.setIncarnation(INCARNATION);
+    retiring.learn(new ReplicaSet(6, 4, List.of(A, B, D), List.of(A, B, C)));
+    retiring.ended(A, INCARNATION, 4, true, 10);
+    retiring.ended(B, INCARNATION, 4, true, 10);
+    assertThat(retiring.awaitsSuccessor(Set.of(A, B, C, D))).isTrue();
+    assertThat(retiring.awaitsSuccessor(Set.of(A, B, C))).isFalse();
+
+    retiring.ended(D, INCARNATION, 4, false, 20);
+    assertThat(retiring.awaitsSuccessor(Set.of(A, B, C, D))).isFalse();
   }
 }

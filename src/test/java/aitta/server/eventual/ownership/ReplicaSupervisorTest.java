@@ -8,9 +8,12 @@ import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
+import aitta.server.cluster.engine.RaftCopies;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeTransfer;
+import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.antientropy.ExchangeStep;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RepairScheduler;
@@ -50,6 +53,27 @@ class ReplicaSupervisorTest {
   private final TestProbe<RepairScheduler.Command> repairs = kit.createTestProbe();
   private final AtomicLong wallMillis = new AtomicLong(System.currentTimeMillis());
   private volatile boolean diskFull;
+  private volatile int concurrency = 1;
+  private volatile boolean hasLearnerCaughtUp;
+  private volatile List<RangeTransfer> transfers = List.of();
+  private final AtomicLong missingBytes = new AtomicLong();
+  private final RaftCopies raft =
+      new RaftCopies() {
+        @Override
+        public boolean exists(int range) {
+          return true;
+        }
+
+        @Override
+        public long bytes(int range) {
+          return 40;
+        }
+
+        @Override
+        public boolean catchUp(int range) {
+          return hasLearnerCaughtUp;
+        }
+      };
   private final Queue<String> threads = new ConcurrentLinkedQueue<>();
 
   @AfterEach
@@ -75,7 +99,8 @@ class ReplicaSupervisorTest {
     first.replyTo().tell(new Ended(first.task(), new ExchangeStep.Failed("no word"), 0, 0));
     TestProbe<PeerMessage.PeerResponse> heard = kit.createTestProbe();
     supervisor.tell(
-        new ReplicaSupervisor.Fill(new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()));
+        new ReplicaSupervisor.Fill(
+            new OwnerMessage.Fill(1, notOwned, OTHER, 0, false), heard.ref()));
     // The response proves that the supervisor has also processed the earlier failure.
     heard.receiveMessage();
     wallMillis.addAndGet(-Duration.ofHours(1).toMillis());
@@ -90,8 +115,57 @@ class ReplicaSupervisorTest {
     TestProbe<PeerMessage.PeerResponse> heard = kit.createTestProbe();
     kit.spawn(supervisor())
         .tell(
-            new ReplicaSupervisor.Fill(new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()));
+            new ReplicaSupervisor.Fill(
+                new OwnerMessage.Fill(1, notOwned, OTHER, 0, false), heard.ref()));
     assertThat(heard.receiveMessage()).isInstanceOf(PeerMessage.Refused.class);
+  }
+
+  @Test
+  void transferBeginsOnlyIfItFitsBesideTheRunningOnes() {
+    concurrency = 8;
+    ActorRef<ReplicaSupervisor.Command> supervisor = futureOwnerOf(3, 4, 5);
+
+    assertThat(fill(supervisor, 3, 600)).isInstanceOf(PeerMessage.Refused.class);
+    assertThat(missingBytes).hasValue(200);
+    fill(supervisor, 4, 300);
+    assertThat(fill(supervisor, 5, 300)).isEqualTo(new OwnerMessage.FillStatus(1, false));
+    assertThat(replicas).containsKey(4).doesNotContainKeys(3, 5);
+  }
+
+  @Test
+  void transferKeepsItsSlotAndShowsProgressUntilTheLearnerHasCaughtUp() {
+    ActorRef<ReplicaSupervisor.Command> supervisor = futureOwnerOf(3, 4);
+    fill(supervisor, 3, 100);
+    KnownReplicas.add(statistics, ring.replicaSetOf(3), false);
+    ReplicaStatus status = statistics.of(3).orElseThrow().status();
+    RepairScheduler.CatchUp copy = repairs.expectMessageClass(RepairScheduler.CatchUp.class);
+    copy.replyTo()
+        .tell(new Ended(copy.task(), new ExchangeStep.Completed(status, status, true), 0, 0));
+
+    assertThat(fill(supervisor, 3, 100)).isEqualTo(new OwnerMessage.FillStatus(1, false));
+    fill(supervisor, 4, 100);
+    assertThat(replicas).doesNotContainKey(4);
+    assertThat(transfers).extracting(RangeTransfer::bytesDone).containsExactly(40L);
+
+    hasLearnerCaughtUp = true;
+    assertThat(fill(supervisor, 3, 100)).isEqualTo(new OwnerMessage.FillStatus(1, true));
+    fill(supervisor, 4, 100);
+    assertThat(replicas).containsKey(4);
+  }
+
+  private ActorRef<ReplicaSupervisor.Command> futureOwnerOf(int... ranges) {
+    for (int range : ranges) {
+      ring = ring.withReplicaSets(new ReplicaSet(range, 2, List.of(OTHER)));
+    }
+    return kit.spawn(supervisor());
+  }
+
+  private PeerMessage.PeerResponse fill(
+      ActorRef<ReplicaSupervisor.Command> supervisor, int range, long bytes) {
+    TestProbe<PeerMessage.PeerResponse> heard = kit.createTestProbe();
+    OwnerMessage.Fill fill = new OwnerMessage.Fill(1, ring.replicaSetOf(range), OTHER, bytes, true);
+    supervisor.tell(new ReplicaSupervisor.Fill(fill, heard.ref()));
+    return heard.receiveMessage();
   }
 
   private Behavior<ReplicaSupervisor.Command> supervisor() {
@@ -104,9 +178,12 @@ class ReplicaSupervisorTest {
             replicas,
             this::replica,
             repairs.ref(),
+            raft,
             () -> diskFull,
-            () -> 1,
-            transfers -> {}));
+            () -> 1_000,
+            missingBytes::set,
+            () -> concurrency,
+            now -> transfers = now));
   }
 
   private Behavior<ReplicaGuardian.Command> replica(TableId table) {

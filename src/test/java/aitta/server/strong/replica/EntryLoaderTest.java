@@ -19,6 +19,7 @@ import aitta.server.strong.table.RaftTable;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
+import aitta.server.support.throttle.RateLimiter;
 import aitta.testing.DirectRef;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -42,7 +43,8 @@ class EntryLoaderTest {
   private final List<Integer> woken = new ArrayList<>();
   private final Account memory = new Account("storing", 1 << 20);
   private final RaftTransfers transfers =
-      new RaftTransfers(memory, MIN_BATCH_BYTES, MAX_BATCH_BYTES);
+      new RaftTransfers(
+          memory, MIN_BATCH_BYTES, MAX_BATCH_BYTES, new RateLimiter(() -> Long.MAX_VALUE, 0));
   private final NodeClock clock = new NodeClock(() -> 0, () -> nanos, Duration.ofDays(1));
   private final Peers peers =
       new Peers(

@@ -34,6 +34,7 @@ import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.memory.Account;
+import aitta.server.support.throttle.RateLimiter;
 import aitta.testing.DirectRef;
 import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
@@ -251,7 +252,7 @@ public final class RaftReplicaUnderTest {
             lost,
             states,
             room,
-            new RaftTransfers(storing, 16 << 10, 1 << 20),
+            new RaftTransfers(storing, 16 << 10, 1 << 20, new RateLimiter(() -> Long.MAX_VALUE, 0)),
             new Retention(Duration.ofDays(1), Optional::empty, range -> Long.MAX_VALUE),
             new LogStarts(self, Dot.drawWriter(new Random())),
             statistics,

@@ -20,6 +20,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
+import aitta.server.support.throttle.RateLimiter;
 import aitta.testing.DirectRef;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,8 +46,9 @@ class SnapshotReceiverTest {
 
   private final List<FetchObjects> requests = new ArrayList<>();
   private final Account memory = new Account("storing", 1 << 20);
-  private final RaftTransfers transfers = new RaftTransfers(memory, 1_000, 10_000);
-  private final NodeClock clock = new NodeClock(() -> 0, () -> 0, Duration.ofDays(1));
+  private final RaftTransfers transfers =
+      new RaftTransfers(memory, 1_000, 10_000, new RateLimiter(() -> 400, 0));
+  private final NodeClock clock = new NodeClock(() -> 0, () -> this.nanos, Duration.ofDays(1));
   private final Peers peers =
       new Peers(
           new NodeId("self"),
@@ -57,6 +60,8 @@ class SnapshotReceiverTest {
   private StateStore store;
   private long freeBytes = 2 * RESERVE;
   private long timerMillis;
+  private long nanos;
+  private Set<Integer> learners = Set.of();
   private List<SnapshotReceiver> ranges;
   private SnapshotReceiver first;
 
@@ -97,6 +102,7 @@ class SnapshotReceiverTest {
         peers,
         clock,
         transfers,
+        () -> learners.contains(range),
         DirectRef.of(resume -> ranges.get(range).resume()),
         millis -> timerMillis = millis);
   }
@@ -258,5 +264,32 @@ class SnapshotReceiverTest {
     assertThat(first.part()).isNull();
     first.onTimeout();
     assertThat(lastRequest().from()).isEmpty();
+  }
+
+  @Test
+  void learnersWaitForTheHandoffRateButDelayNoOwner() {
+    learners = Set.of(0, 1);
+    freeBytes = 10 * RESERVE;
+    first.begin(LEADER);
+    first.take(chunk(lastRequest(), AT, row(2)));
+    ranges.get(1).begin(LEADER);
+    ranges.get(2).begin(LEADER);
+    first.onTimeout();
+    assertThat(requests).extracting(FetchObjects::range).containsExactly(0, 2);
+
+    nanos += Duration.ofMillis(timerMillis).toNanos();
+    first.onTimeout();
+    assertThat(lastRequest().from()).isEqualTo(row(2));
+  }
+
+  @Test
+  void learnerLeavesSpaceForClientsThatAnOwnerMayTake() {
+    learners = Set.of(0);
+    for (SnapshotReceiver receiver : ranges.subList(0, 2)) {
+      receiver.begin(LEADER);
+      deliver(receiver, 1);
+    }
+    assertThat(first.part()).isNull();
+    assertThat(ranges.get(1).part()).isNotNull();
   }
 }

@@ -55,8 +55,9 @@ public final class OwnerMessage {
    * @param replicaSet the newest replica set that the owner knows
    * @param sealed whether the owner has accepted a proposal for the next replica set
    * @param caughtUp whether the replica counts towards strict reads
-   * @param bytes the size of the replica
+   * @param bytes the size of the replica in both engines
    * @param comparedWith the owners with which the replica has completed anti-entropy in this epoch
+   * @param hasRaftLog whether the owner has a Raft replica of the range; false before release 2.1.0
    */
   public record OwnerState(
       long id,
@@ -65,7 +66,8 @@ public final class OwnerMessage {
       boolean caughtUp,
       long keys,
       long bytes,
-      List<NodeId> comparedWith)
+      List<NodeId> comparedWith,
+      boolean hasRaftLog)
       implements PeerMessage.PeerResponse {
     public OwnerState {
       comparedWith = List.copyOf(comparedWith);
@@ -79,9 +81,10 @@ public final class OwnerMessage {
    *
    * @param replicaSet the current replica set, which does not include the future owner
    * @param giver the owner that is being replaced, or the sender if the replica set grows
-   * @param bytes the size of the range
+   * @param bytes the size of the range in both engines
+   * @param hasRaftLog whether the future owner must also catch up with the Raft log
    */
-  public record Fill(long id, ReplicaSet replicaSet, NodeId giver, long bytes)
+  public record Fill(long id, ReplicaSet replicaSet, NodeId giver, long bytes, boolean hasRaftLog)
       implements OwnershipRequest {
     @Override
     public int range() {

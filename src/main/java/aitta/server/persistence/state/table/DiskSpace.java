@@ -18,4 +18,12 @@ public record DiskSpace(long usableBytes, long totalBytes, long reserveBytes) {
   public long spareBytes() {
     return usableBytes / 4;
   }
+
+  /**
+   * Returns the space that ranges may take when they move to this node, which can be negative. They
+   * leave as much as the reserve for the writes of clients.
+   */
+  public long handoffBytes() {
+    return usableBytes - 2 * reserveBytes;
+  }
 }

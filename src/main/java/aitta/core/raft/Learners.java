@@ -1,0 +1,49 @@
+package aitta.core.raft;
+
+import aitta.core.model.NodeId;
+import aitta.core.raft.Message.Signal;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lets a future owner copy the range before it counts towards a majority. A learner follows the
+ * leader like an owner, but its acknowledgements commit nothing, and being a learner gives it no
+ * vote. Ongaro, section 4.2.1.
+ *
+ * <p>The future owner decides when it begins, because it limits its own transfers. The owners list
+ * it, in memory only, when it reports that it needs a snapshot. A leader makes an unlisted learner
+ * fetch a new snapshot, even if their logs seem to match: a sole owner that returns from an older
+ * disk can reuse the positions of entries that only its learner remembers.
+ */
+final class Learners {
+  private Learners() {}
+
+  /** Asks the owners for their leader. A future owner becomes a learner first. */
+  static void contactLeader(RaftProtocol raft) {
+    if (raft.members.owners().contains(raft.self) || raft.role instanceof Recovering) {
+      return;
+    }
+    admit(raft, raft.self);
+    for (NodeId owner : raft.members.owners()) {
+      if (raft.isLearner() && !raft.isWhole() && raft.leader().isEmpty()) {
+        raft.send(owner, Signal.COPYING);
+      }
+      raft.send(owner, Signal.FIND_LEADER);
+    }
+  }
+
+  /** Lists a node as a learner if it is a future owner. */
+  static void admit(RaftProtocol raft, NodeId node) {
+    keep(raft, Stream.concat(raft.learners.stream(), Stream.of(node)));
+  }
+
+  /** Forgets the learners that have become owners, or whose move was cancelled. */
+  static void forgetFormer(RaftProtocol raft) {
+    keep(raft, raft.learners.stream());
+  }
+
+  private static void keep(RaftProtocol raft, Stream<NodeId> nodes) {
+    raft.learners =
+        nodes.filter(raft.members.futureOwners()::contains).collect(Collectors.toUnmodifiableSet());
+  }
+}
