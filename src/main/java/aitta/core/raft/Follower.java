@@ -34,8 +34,11 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
     }
     raft.follow(from);
     if (!raft.members.owners().contains(raft.self) && !raft.isLearner()) {
-      if (raft.members.formerVoters().contains(raft.self)
-          && !raft.members.futureOwners().contains(raft.self)) {
+      boolean isFutureOwner = raft.members.futureOwners().contains(raft.self);
+      if (!isFutureOwner && body instanceof Append) {
+        raft.send(from, Signal.NOT_LEARNING);
+      }
+      if (!isFutureOwner && raft.members.formerVoters().contains(raft.self)) {
         retireIfReleased(raft, body);
       }
       return;

@@ -2,6 +2,7 @@ package aitta.core.raft;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Signal;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -14,13 +15,16 @@ import java.util.stream.Stream;
  * it, in memory only, when it reports that it needs a snapshot. A leader makes an unlisted learner
  * fetch a new snapshot, even if their logs seem to match: a sole owner that returns from an older
  * disk can reuse the positions of entries that only its learner remembers.
+ *
+ * <p>The learner also decides when it stops. A move that the ring has cancelled may already be
+ * proposed, so the owners keep a reachable learner up to date until it declines or the epoch ends.
  */
 final class Learners {
   private Learners() {}
 
   /** Asks the owners for their leader. A future owner becomes a learner first. */
   static void contactLeader(RaftProtocol raft) {
-    if (raft.members.owners().contains(raft.self) || raft.role instanceof Recovering) {
+    if (raft.members.owners().contains(raft.self) || !(raft.role instanceof Follower)) {
       return;
     }
     admit(raft, raft.self);
@@ -34,16 +38,19 @@ final class Learners {
 
   /** Lists a node as a learner if it is a future owner. */
   static void admit(RaftProtocol raft, NodeId node) {
-    keep(raft, Stream.concat(raft.learners.stream(), Stream.of(node)));
+    if (raft.members.futureOwners().contains(node)) {
+      raft.learners =
+          Stream.concat(raft.learners.stream(), Stream.of(node))
+              .collect(Collectors.toUnmodifiableSet());
+    }
   }
 
-  /** Forgets the learners that have become owners, or whose move was cancelled. */
-  static void forgetFormer(RaftProtocol raft) {
-    keep(raft, raft.learners.stream());
-  }
-
-  private static void keep(RaftProtocol raft, Stream<NodeId> nodes) {
+  /** Forgets the matching learners, unless they are still future owners. */
+  static void forget(RaftProtocol raft, Predicate<NodeId> isOver) {
     raft.learners =
-        nodes.filter(raft.members.futureOwners()::contains).collect(Collectors.toUnmodifiableSet());
+        raft.learners.stream()
+            .filter(node -> raft.members.futureOwners().contains(node) || !isOver.test(node))
+            .collect(Collectors.toUnmodifiableSet());
+    raft.forgetOutsiders();
   }
 }

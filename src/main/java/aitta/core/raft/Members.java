@@ -60,13 +60,6 @@ public record Members(
     return new Members(epoch, owners, previousOwners, departed, future);
   }
 
-  /** Returns the voters, followed by the future owners. */
-  public Set<NodeId> participants() {
-    Set<NodeId> participants = all();
-    futureOwners.stream().sorted().forEach(participants::add);
-    return participants;
-  }
-
   /** Returns all voters: the current owners, followed by the owners of the previous epoch. */
   public Set<NodeId> all() {
     Set<NodeId> all = new LinkedHashSet<>(owners);

@@ -156,6 +156,8 @@ public record Message(int epoch, long term, Body body) {
     /** The sender is installing a snapshot and will report its log position afterwards. */
     COPYING,
     /** An operator has accepted a loss, and the receiver has the newest data. */
-    LOSS_ACCEPTED
+    LOSS_ACCEPTED,
+    /** The sender is no future owner any longer, and needs no entries. Needs feature level 4. */
+    NOT_LEARNING
   }
 }

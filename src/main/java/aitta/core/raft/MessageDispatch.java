@@ -25,6 +25,8 @@ final class MessageDispatch {
     Body body = message.body();
     if (body == Signal.COPYING) {
       Learners.admit(raft, from);
+    } else if (body == Signal.NOT_LEARNING) {
+      Learners.forget(raft, from::equals);
     }
     if (body.impliesNoLeader()
         && raft.role instanceof Follower follower

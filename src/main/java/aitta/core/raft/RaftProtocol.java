@@ -467,6 +467,7 @@ public final class RaftProtocol {
     }
     unreachable = Set.copyOf(changed);
     role.reachable(this, peer, isReachable);
+    Learners.forget(this, this::isUnreachable);
   }
 
   // ---- Operations used by the roles
@@ -625,11 +626,19 @@ public final class RaftProtocol {
     return members.all().stream().filter(owner -> !owner.equals(self));
   }
 
+  /** Returns the voters and learners, whose reachability the caller must report. */
+  public Set<NodeId> peers() {
+    Set<NodeId> peers = members.all();
+    learners.stream().sorted().forEach(peers::add);
+    return peers;
+  }
+
   boolean isOther(NodeId node) {
     return !node.equals(self)
         && (members.owners().contains(node)
             || members.formerVoters().contains(node)
-            || members.futureOwners().contains(node));
+            || members.futureOwners().contains(node)
+            || learners.contains(node));
   }
 
   boolean isUnreachable(NodeId peer) {

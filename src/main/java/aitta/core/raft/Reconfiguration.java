@@ -48,9 +48,9 @@ final class Reconfiguration {
   }
 
   private static void adopt(RaftProtocol raft, Members next) {
+    boolean isNewEpoch = next.epoch() > raft.members.epoch();
     raft.members = next;
-    raft.forgetOutsiders();
-    Learners.forgetFormer(raft);
+    Learners.forget(raft, node -> isNewEpoch || node.equals(raft.self) || raft.isUnreachable(node));
   }
 
   /** A replica without a vote keeps its data only if it is a future owner. */

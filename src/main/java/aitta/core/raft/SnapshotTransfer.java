@@ -38,6 +38,8 @@ final class SnapshotTransfer {
   static void from(RaftProtocol raft, NodeId leader) {
     if (raft.entries.last().equals(Position.START)) {
       begin(raft); // A backup must not mistake this replica for an empty range.
+    } else if (raft.isLearner() && raft.members.owners().size() == 1) {
+      begin(raft); // Its log may differ from the leader's, so not even a restart may resume it.
     }
     raft.sendAfterPersist(leader, Signal.COPYING);
     if (raft.role instanceof Follower now && !now.isInstallingSnapshot()) {

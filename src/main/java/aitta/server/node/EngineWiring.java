@@ -34,6 +34,7 @@ import aitta.server.support.concurrent.Spawner;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.RateLimiter;
 import aitta.server.support.throttle.ResponseThrottle;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -52,6 +53,7 @@ public final class EngineWiring {
   private final RouteTable routes;
   private final EventualWiring local;
   private final RaftStatistics logStatistics = new RaftStatistics();
+  private final RaftStates logStates = new RaftStates();
   private final LostRaftLogs lostLogs;
   private final Engines engines;
   private final RepairWiring repair;
@@ -87,7 +89,11 @@ public final class EngineWiring {
   private Members membersOf(int range) {
     Owners owners = setup.shared().owners();
     Members voters = setup.instrumentation().voters(RaftSetup.membersOf(owners, range));
-    return hasLearners() ? voters.movingTo(owners.ring().target().get(range)) : voters;
+    List<NodeId> target =
+        logStates.isIncoming(range) && !owners.owns(range)
+            ? List.of(owners.self())
+            : owners.ring().target().get(range);
+    return hasLearners() ? voters.movingTo(target) : voters;
   }
 
   /**
@@ -212,7 +218,7 @@ public final class EngineWiring {
                     ExecutionResources.of(
                         setup.limits().accounts().execution(), limits.maxRunTime())),
                 lostLogs,
-                new RaftStates(),
+                logStates,
                 limits.diskBudget(),
                 new RaftTransfers(
                     setup.limits().accounts().storing(),

@@ -57,6 +57,7 @@ record Text(String text) implements Entry.Content {
       case FIND_LEADER -> "FindLeader";
       case TAKE_OVER -> "TimeoutNow";
       case LOSS_ACCEPTED -> "LossAccepted";
+      case NOT_LEARNING -> "NotLearning";
       case COPYING -> "InstallingSnapshot";
     };
   }

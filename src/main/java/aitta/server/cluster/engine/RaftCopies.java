@@ -18,4 +18,10 @@ public interface RaftCopies {
    * @return whether the change need not wait for the copy any longer
    */
   boolean catchUp(int range);
+
+  /** Returns how many bytes of disk space that copy waits for, or 0. */
+  long missingBytes(int range);
+
+  /** Ends the handoff. The copy is deleted unless this node is an owner or a future owner. */
+  void endCatchUp(int range);
 }

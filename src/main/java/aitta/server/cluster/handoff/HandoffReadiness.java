@@ -85,8 +85,10 @@ final class HandoffReadiness {
 
   /** Returns the next request for the new owner. Pass the response to {@link #filled}. */
   OwnerMessage.Fill requestCopy(long id, NodeId self) {
-    isRaftLogRequested = hasRaftLog;
-    return new OwnerMessage.Fill(id, replicaSet, formerOwner().orElse(self), bytes(), hasRaftLog);
+    // A range that is blocked may have no leader, and must not hold up the transfers of others.
+    isRaftLogRequested = hasRaftLog && ownerStates.values().stream().allMatch(OwnerState::caughtUp);
+    return new OwnerMessage.Fill(
+        id, replicaSet, formerOwner().orElse(self), bytes(), isRaftLogRequested);
   }
 
   /** Records that an owner did not respond. */

@@ -211,6 +211,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       return;
     }
     if (nonOwnerReplicas.remove(range) != null) {
+      setup.raft().endCatchUp(range);
       progress.remove(range);
       publish();
       getContext()
@@ -265,7 +266,12 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   private Behavior<Command> onFill(Fill message) {
     OwnerMessage.Fill fill = message.request();
     owners.learn(fill.replicaSet());
-    boolean isRefused = setup.diskFull().getAsBoolean() || !beginCopy(fill);
+    boolean isFull = setup.diskFull().getAsBoolean();
+    long missing = isFull ? 0 : Math.max(beginCopy(fill), setup.raft().missingBytes(fill.range()));
+    if (missing > 0) {
+      setup.onNoSpace().accept(missing);
+    }
+    boolean isRefused = isFull || missing > 0;
     boolean filled = isFilled(fill);
     message
         .replyTo()
@@ -281,29 +287,22 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
    * Creates a pending replica, unless the range has a replica or must wait for other transfers. An
    * old replica of the range must be dropped first.
    *
-   * @return false if the range would not fit even without other transfers
+   * @return how many bytes of disk space the range would lack even without other transfers
    */
-  private boolean beginCopy(OwnerMessage.Fill fill) {
+  private long beginCopy(OwnerMessage.Fill fill) {
     int range = fill.range();
-    if (isOutdated(fill) || setup.replicas().containsKey(range)) {
-      return true;
-    }
-    List<Integer> copying = nonOwnerReplicas.keySet().stream().filter(this::isCopying).toList();
-    if (copying.size() >= setup.concurrency().getAsInt()) {
-      return true;
+    long copying = nonOwnerReplicas.keySet().stream().filter(this::isCopying).count();
+    if (isOutdated(fill)
+        || setup.replicas().containsKey(range)
+        || copying >= setup.concurrency().getAsInt()) {
+      return 0;
     }
     long left = setup.handoffBytes().getAsLong() - COPIES_ON_DISK * fill.bytes();
-    if (left < 0) {
-      setup.onNoSpace().accept(-left);
-      return false;
-    }
     long promised =
-        copying.stream()
-            .map(progress::get)
-            .filter(Objects::nonNull)
-            .mapToLong(one -> one.total)
+        progress.values().stream()
+            .mapToLong(one -> Math.max(0, COPIES_ON_DISK * one.total - one.done))
             .sum();
-    if (left >= COPIES_ON_DISK * promised) {
+    if (left >= promised) {
       ReplicaSet replicaSet = owners.replicaSet(range);
       getContext()
           .getLog()
@@ -315,7 +314,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       add(range, new NonOwnerReplica(replicaSet, true, owners::localFirst, millis()));
       begin(range, newTable(range, replicaSet.epoch() + 1));
     }
-    return true;
+    return Math.max(0, -left);
   }
 
   private boolean isOutdated(OwnerMessage.Fill fill) {
@@ -323,7 +322,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
         || owners.owns(fill.range());
   }
 
-  /** Returns whether a range counts against the limits. One that waits for an owner does not. */
+  /** Returns whether a range counts as a running transfer. One that waits for an owner does not. */
   private boolean isCopying(int range) {
     Progress one = progress.get(range);
     return Objects.requireNonNull(nonOwnerReplicas.get(range)).isBeingFilled(owners::isReachable)
@@ -376,6 +375,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
                 : "this node is no longer an owner and the handoff has finished");
     nonOwnerReplicas.remove(range);
     progress.remove(range);
+    setup.raft().endCatchUp(range);
     Objects.requireNonNull(setup.replicas().remove(range))
         .tell(ReplicaGuardian.StopAndDelete.INSTANCE);
   }

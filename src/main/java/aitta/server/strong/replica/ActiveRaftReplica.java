@@ -179,6 +179,7 @@ final class ActiveRaftReplica {
     } else if (command instanceof OwnersChanged changed) {
       reconfigure(changed.members());
     } else if (command == RaftReplica.ContactLeader.INSTANCE) {
+      reconfigure(setup.members().apply(range));
       step(Fact.Signal.CONTACT_LEADER);
     } else if (command == TransferLeadership.INSTANCE) {
       step(Fact.Signal.HAND_OVER);
@@ -290,7 +291,7 @@ final class ActiveRaftReplica {
     reachable = nodes;
     Members members = setup.members().apply(range);
     reconfigure(members);
-    for (NodeId owner : members.participants()) {
+    for (NodeId owner : raft.peers()) {
       if (before.contains(owner) != nodes.contains(owner)) {
         step(nodes.contains(owner) ? new Fact.PeerBack(owner) : new Fact.PeerGone(owner));
       }

@@ -42,9 +42,22 @@ public record RaftHandoff(
         || !owners.ring().removedOwnersOf(owners.replicaSet(range)).isEmpty()) {
       return true;
     }
+    logs.states().incoming.add(range);
     logs.tell(range, RaftReplica.ContactLeader.INSTANCE);
     Long atNanos = logs.states().learnerCaughtUpNanos.get(range);
     return atNanos != null && logs.setup().clock().nanos() - atNanos <= CAUGHT_UP_NANOS;
+  }
+
+  @Override
+  public long missingBytes(int range) {
+    return logs.setup().transfers().missingBytes.getOrDefault(range, 0L);
+  }
+
+  @Override
+  public void endCatchUp(int range) {
+    if (logs.states().incoming.remove(range)) {
+      logs.learn(owners, range);
+    }
   }
 
   /**

@@ -23,6 +23,8 @@ public final class RaftStates {
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
   // The ranges whose journal events cannot be replayed, until their tables have been repaired.
   final Set<Integer> unreplayable = ConcurrentHashMap.newKeySet();
+  // The ranges whose handoff to this node has reached the Raft log, and has not ended.
+  final Set<Integer> incoming = ConcurrentHashMap.newKeySet();
   // For each learner, the monotonic time at which it last reached its leader's commit index.
   final Map<Integer, Long> learnerCaughtUpNanos = new ConcurrentHashMap<>();
   // For each range that has moved away, the newest epoch that is known not to need this node.
@@ -30,6 +32,11 @@ public final class RaftStates {
   private final Set<Integer> opened = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Confirmation> confirmations = new ConcurrentHashMap<>();
   private volatile Set<NodeId> reachable = Set.of();
+
+  /** Returns whether this node copies the range, even if the ring no longer places it here. */
+  public boolean isIncoming(int range) {
+    return incoming.contains(range);
+  }
 
   void reach(Set<NodeId> nodes) {
     reachable = nodes;

@@ -22,6 +22,8 @@ public final class RaftTransfers {
   private final TransferSlots learnerSnapshots = new TransferSlots(AT_ONCE);
   private final RateLimiter handoff;
   private final Map<Integer, Long> stagedBytes = new ConcurrentHashMap<>();
+  // For each range whose snapshot did not fit, the disk space that was missing.
+  final Map<Integer, Long> missingBytes = new ConcurrentHashMap<>();
   private final Map<NodeId, BatchSize> chunkSizes = new ConcurrentHashMap<>();
   private final Map<NodeId, TransferSlots> appends = new ConcurrentHashMap<>();
   private final Map<NodeId, BatchSize> appendSizes = new ConcurrentHashMap<>();
@@ -75,6 +77,7 @@ public final class RaftTransfers {
 
   /** Counts a chunk, and returns the total size of the snapshots that this node receives. */
   long addStagedBytes(int range, long bytes) {
+    missingBytes.remove(range);
     stagedBytes.merge(range, bytes, Long::sum);
     return stagedBytes.values().stream().mapToLong(Long::longValue).sum();
   }
@@ -85,6 +88,7 @@ public final class RaftTransfers {
 
   void clearStagedBytes(int range) {
     stagedBytes.remove(range);
+    missingBytes.remove(range);
   }
 
   BatchSize chunksFrom(NodeId leader) {

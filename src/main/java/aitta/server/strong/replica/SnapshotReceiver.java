@@ -221,8 +221,10 @@ final class SnapshotReceiver {
         if (isLearner.getAsBoolean()) {
           transfers.handoff().sent(page.part().length, clock.nanos());
         }
-        if (!claimSpace(page.part().length)) {
+        long missing = claimSpace(page.part().length);
+        if (missing > 0) {
           startOver(source, NO_SPACE_MILLIS);
+          transfers.missingBytes.put(range, missing);
           return null;
         }
         staged.put(from, page.part());
@@ -246,21 +248,18 @@ final class SnapshotReceiver {
   }
 
   /**
-   * Counts a chunk, and returns whether the disk has room for the installation, which writes all
-   * chunks a second time. Only an owner's small snapshot may use the reserve: after a bulk delete,
-   * it is the only way for this replica to free space.
+   * Counts a chunk, and returns how many bytes the disk lacks for the installation, which writes
+   * all chunks a second time. Only an owner's small snapshot may use the reserve: after a bulk
+   * delete, it is the only way for this replica to free space.
    */
-  private boolean claimSpace(int bytes) {
+  private long claimSpace(int bytes) {
     long ofAllRanges = transfers.addStagedBytes(range, bytes);
     long stagedBytes = transfers.stagedBytes(range);
     DiskSpace disk = staged.rows().store().diskSpace();
-    boolean fits =
-        isLearner.getAsBoolean()
-            ? ofAllRanges <= disk.handoffBytes()
-            : ofAllRanges <= disk.usableBytes() - disk.reserveBytes()
-                || stagedBytes <= disk.spareBytes();
-    if (fits) {
-      return true;
+    boolean isOwner = !isLearner.getAsBoolean();
+    long room = isOwner ? disk.usableBytes() - disk.reserveBytes() : disk.handoffBytes();
+    if (ofAllRanges <= room || (isOwner && stagedBytes <= disk.spareBytes())) {
+      return 0;
     }
     LOG.warn(
         "range {}: the disk has no room to install a snapshot of at least {} bytes ({} bytes are free,"
@@ -270,7 +269,7 @@ final class SnapshotReceiver {
         disk.usableBytes(),
         disk.reserveBytes(),
         NO_SPACE_MILLIS / 1000);
-    return false;
+    return ofAllRanges - room;
   }
 
   private void startOver(NodeId source, long afterMillis) {

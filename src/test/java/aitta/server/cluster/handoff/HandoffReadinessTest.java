@@ -127,4 +127,18 @@ class HandoffReadinessTest {
     readiness.filled(true);
     assertThat(readiness.isOnlyBeingFilled()).isFalse();
   }
+
+  @Test
+  void blockedRangeAsksForNoLearnerButIsNotProposedWithoutOne() {
+    allAreCompared();
+    readiness.recordState(C, new OwnerState(1, CURRENT, false, false, 10, 1000, List.of(), true));
+    assertThat(readiness.requestCopy(1, A).hasRaftLog()).isFalse();
+    readiness.filled(true);
+    allAreCompared();
+    assertThat(readiness.proposal()).isEmpty();
+
+    assertThat(readiness.requestCopy(2, A).hasRaftLog()).isTrue();
+    readiness.filled(true);
+    assertThat(readiness.proposal()).contains(NEXT);
+  }
 }

@@ -73,6 +73,14 @@ class ReplicaSupervisorTest {
         public boolean catchUp(int range) {
           return hasLearnerCaughtUp;
         }
+
+        @Override
+        public long missingBytes(int range) {
+          return 0;
+        }
+
+        @Override
+        public void endCatchUp(int range) {}
       };
   private final Queue<String> threads = new ConcurrentLinkedQueue<>();
 

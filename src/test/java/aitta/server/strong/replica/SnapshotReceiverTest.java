@@ -290,6 +290,7 @@ class SnapshotReceiverTest {
       deliver(receiver, 1);
     }
     assertThat(first.part()).isNull();
+    assertThat(transfers.missingBytes).containsOnlyKeys(0);
     assertThat(ranges.get(1).part()).isNotNull();
   }
 }
