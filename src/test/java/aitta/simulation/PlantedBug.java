@@ -156,13 +156,13 @@ enum PlantedBug implements Supplier<BugHooks> {
   SEALED_OWNER_APPENDS(
       LostEntryBugs::sealedOwnerAppends,
       Check.ONE_WRITE_ORDER,
-      "raft-late-leader:5500000288/7,-abbreviated-contexts"),
+      "raft-late-leader:5500000288/7/48,-abbreviated-contexts,+unfinalized"),
   /** The first Raft leader after an ownership change does not consult the previous owners. */
   PREVIOUS_OWNERS_IGNORED(
-      LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:3971"),
+      LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:398,+unfinalized"),
   /** The owners of a range change twice without a Raft leader being elected in between. */
   EPOCH_WITHOUT_LEADER(
-      LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "raft-two-owners-leave:5500000007"),
+      LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "raft-two-owners-leave:5500000007/38,+unfinalized"),
   /**
    * A node that has just become an owner of a range counts as up to date before it has received the
    * range's data.
@@ -170,7 +170,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   NEW_OWNER_TRUSTED(
       OwnerBugs::newOwnerTrusted,
       Check.QUORUM_OVERLAP,
-      "owner-change:1000004036/4/36,-abbreviated-contexts"),
+      "owner-change:1000004036/4/36/203,-abbreviated-contexts"),
   /** A leaving node stops before the others know the newest replica sets. */
   SILENT_DEPARTURE(OwnerBugs::silentDeparture, Check.COMES_TO_REST, "departure:57566"),
   /**
@@ -180,7 +180,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   NEW_OWNER_VERIFIES_NONEXISTENT_NODE(
       OwnerBugs::newOwnerVerifiesNobody,
       Check.COMES_TO_REST,
-      "membership:22149,-held-messages,-stopped-clocks,-impatient-clients"),
+      "membership:22149/51,-held-messages,-stopped-clocks,-impatient-clients"),
   /**
    * After the other owners of a range were removed by force, the remaining owner counts as up to
    * date before an operator has accepted the possible data loss.
@@ -214,7 +214,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   OLD_EPOCH_WRITE(
       OwnerBugs::oldEpochWrite,
       Check.QUORUM_OVERLAP,
-      "fault-at-decision:2525,-stopped-clocks,-abbreviated-contexts"),
+      "fault-at-decision:2525/7,-stopped-clocks,-abbreviated-contexts"),
   /**
    * In the Paxos vote on a range's next replica set, an acceptor does not report the replica set
    * that it has already accepted.
@@ -445,7 +445,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   SHRINKS_WITHOUT_LEADER(
       LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "shrinking:27146"),
   /** The owners change as soon as the future owner has copied the eventual data. */
-  LEARNER_NOT_AWAITED(OwnerBugs::learnerNotAwaited, Check.OWNERS_HAVE_COPIES, "slow-handoff:1"),
+  LEARNER_NOT_AWAITED(OwnerBugs::learnerNotAwaited, Check.OWNERS_HAVE_COPIES, "slow-handoff:398"),
   /** A sloppy read needs as many responses as a majority of the owners in all regions. */
   QUORUM_OF_ALL_REGIONS(
       AvailabilityBugs::quorumOfAllRegions, Check.SERVES_DESPITE_REGION_FAULT, "sealed-region:1");
