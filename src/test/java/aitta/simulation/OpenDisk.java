@@ -256,6 +256,14 @@ final class OpenDisk implements RowStore {
         id, new SimulatedDisk.Table(table.rows(), table.mark(), table.holes().without(span)));
   }
 
+  @Override
+  public void addHole(TableId id, Holes.Span span) {
+    checkOpen();
+    SimulatedDisk.Table table = table(id);
+    tables.replace(
+        id, new SimulatedDisk.Table(table.rows(), table.mark(), table.holes().with(span)));
+  }
+
   /** Destroys the rows of a span and flushes the hole, as the real store does after corruption. */
   void damage(TableId id, Holes.Span span) {
     SimulatedDisk.Table table = table(id).copy();

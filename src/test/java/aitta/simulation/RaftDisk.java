@@ -99,4 +99,9 @@ final class RaftDisk implements RowStore {
   public void repair(TableId table, TableMark mark, List<RowChange> changes) {
     disk.repair(table, mark, changes);
   }
+
+  @Override
+  public void addHole(TableId table, Holes.Span span) {
+    disk.addHole(table, span);
+  }
 }

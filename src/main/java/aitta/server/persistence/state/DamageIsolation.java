@@ -5,6 +5,7 @@ import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.io.IOException;
@@ -232,8 +233,11 @@ final class DamageIsolation {
         rows.value();
       }
       return store.isReadable(RowKeys.section(table, RowKeys.MARK));
-    } catch (CorruptionException e) {
-      return false;
+    } catch (StorageException e) {
+      if (e instanceof CorruptionException || RocksErrors.isReadError(e.getCause())) {
+        return false;
+      }
+      throw e;
     }
   }
 

@@ -24,6 +24,12 @@ final class RocksErrors {
   private static final Pattern MISSING =
       Pattern.compile("[0-9]{6,}\\.(?:sst|blob): No such file or directory");
 
+  /** A disk or file system has failed to read a data file: EIO, ENODATA, EBADMSG or EUCLEAN. */
+  private static final Pattern READ_ERROR =
+      Pattern.compile(
+          "While pread .*\\.(?:sst|blob): (?:Input/output error|I/O error"
+              + "|No data available|Bad message|Structure needs cleaning)");
+
   /**
    * Status codes that RocksDB returns when a corrupt file looks like an incompatible version or
    * option.
@@ -37,10 +43,26 @@ final class RocksErrors {
 
   private RocksErrors() {}
 
-  /** Runs a read, and returns false if it fails because a file is corrupt or missing. */
+  /** Runs a read, and repeats it after a read error, which is damage only if it occurs again. */
+  static <T> T withRetry(Compactor.Call<T> read) throws RocksDBException {
+    try {
+      return read.run();
+    } catch (RocksDBException e) {
+      if (!isReadError(e)) {
+        throw e;
+      }
+      return read.run();
+    }
+  }
+
+  /** Runs a read {@link #withRetry}, and returns false if a file {@link #isUnreadable}. */
   static boolean canRead(Action read) throws RocksDBException {
     try {
-      read.run();
+      withRetry(
+          () -> {
+            read.run();
+            return true;
+          });
       return true;
     } catch (RocksDBException e) {
       if (!isUnreadable(e)) {
@@ -84,9 +106,14 @@ final class RocksErrors {
     return new StorageException(message, e);
   }
 
-  /** Returns whether the error from opening a file means that the file is corrupt or missing. */
+  static boolean isReadError(@Nullable Throwable e) {
+    return e instanceof RocksDBException
+        && READ_ERROR.matcher(String.valueOf(e.getMessage())).find();
+  }
+
+  /** Returns whether the error means that a file is corrupt or missing, or has a bad sector. */
   static boolean isUnreadable(RocksDBException e) {
-    return isCorruption(e) || UNREADABLE.contains(code(e));
+    return isCorruption(e) || isReadError(e) || UNREADABLE.contains(code(e));
   }
 
   /** Returns whether the error reports corrupt data or a missing data file. */

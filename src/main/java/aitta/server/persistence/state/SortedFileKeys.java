@@ -18,7 +18,7 @@ import org.rocksdb.SstFileReaderIterator;
 
 /**
  * Reads the keys of one SST file that may be corrupt or missing, without the store's caches. A
- * failure other than corruption throws a {@link
+ * failure other than corruption or a repeated read error throws a {@link
  * aitta.server.persistence.state.table.StorageException}.
  */
 record SortedFileKeys(Path directory, SortedFile file) {
@@ -62,12 +62,15 @@ record SortedFileKeys(Path directory, SortedFile file) {
       }
       // An iterator that has failed once can repeat its error in an intact block.
       Predicate<byte[]> isReadable =
-          key -> {
-            try (SstFileReaderIterator probe = reader.newIterator(once)) {
-              probe.seek(key);
-              return compareUnsigned(key, last) > 0 || succeeds(probe::status);
-            }
-          };
+          key ->
+              compareUnsigned(key, last) > 0
+                  || succeeds(
+                      () -> {
+                        try (SstFileReaderIterator probe = reader.newIterator(once)) {
+                          probe.seek(key);
+                          probe.status();
+                        }
+                      });
       while (compareUnsigned(next, end) < 0) {
         try (SstFileReaderIterator keys = reader.newIterator(once)) {
           for (keys.seek(next);
@@ -79,9 +82,11 @@ record SortedFileKeys(Path directory, SortedFile file) {
           if (succeeds(keys::status) || compareUnsigned(next, end) >= 0) {
             return;
           }
-          byte[] start = next;
-          next = endOfGap(start, isReadable);
-          onGap.accept(start, next);
+          if (!isReadable.test(next)) {
+            byte[] start = next;
+            next = endOfGap(start, isReadable);
+            onGap.accept(start, next);
+          }
         }
       }
     }

@@ -498,6 +498,17 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
   }
 
+  /** Suspects all tables if corruption or a read error of RocksDB has caused a failure. */
+  public void suspectAfter(@Nullable Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      // A read in a known hole has no error of RocksDB as its cause.
+      if (cause instanceof CorruptionException && cause.getCause() != null
+          || RocksErrors.isReadError(cause)) {
+        suspect(Set.of());
+      }
+    }
+  }
+
   /**
    * Acts like {@link #suspect}, and has the tables' large values written again, because a damaged
    * blob file may be readable only as long as it is cached. Once is enough for each file and table.
@@ -516,6 +527,11 @@ public final class StateStore implements RowStore, AutoCloseable {
     return damage().isEmpty() && errors.suspects().contains(table);
   }
 
+  @Override
+  public boolean isFailing(TableId table) {
+    return damage().isPresent() || RowStore.super.isFailing(table);
+  }
+
   /** Returns the tables that {@link #isolateDamage} has yet to verify. */
   public Set<TableId> suspects() {
     return Set.copyOf(errors.suspects());
@@ -526,8 +542,8 @@ public final class StateStore implements RowStore, AutoCloseable {
    * their corrupt files. Where that is impossible in an open store, {@link #damage} says so. This
    * call reads whole tables. It must not run concurrently with itself or a {@link SpaceReclaimer}.
    *
-   * @throws StorageException after all tables were tried, if one stays a suspect because of an I/O
-   *     error or a full disk
+   * @throws StorageException after all tables were tried, if one stays a suspect because a file
+   *     cannot be opened or written
    */
   public void isolateDamage() {
     if (errors.suspects().isEmpty()) {
@@ -633,7 +649,8 @@ public final class StateStore implements RowStore, AutoCloseable {
     update(table, state -> writer.amend(table, state, changes, Holes.ALL));
   }
 
-  void addHole(TableId table, Holes.Span span) {
+  @Override
+  public void addHole(TableId table, Holes.Span span) {
     update(table, state -> writer.amend(table, state, List.of(), state.holes().with(span)));
   }
 
@@ -648,7 +665,8 @@ public final class StateStore implements RowStore, AutoCloseable {
           writer.writeBuffered(table, state);
           byte[] value = null;
           try {
-            value = source.rocks.get(RowKeys.of(table, RowKeys.ROW, row));
+            value =
+                RocksErrors.withRetry(() -> source.rocks.get(RowKeys.of(table, RowKeys.ROW, row)));
           } catch (RocksDBException e) {
             if (!RocksErrors.isUnreadable(e)) {
               throw e;

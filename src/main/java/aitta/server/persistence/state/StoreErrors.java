@@ -45,14 +45,14 @@ final class StoreErrors {
   }
 
   /**
-   * Records a failed write and returns its exception. If compaction found corruption, the corrupt
+   * Records a failed write and returns its exception. If compaction could not read a file, that
    * file determines which tables are affected.
    *
    * @param tables all tables of the store
    */
   StorageException of(RocksDBException e, String doing, Set<TableId> tables) {
     StorageException error = RocksErrors.of(e, doing, Set.of());
-    if (RocksErrors.isCorruption(e)) {
+    if (RocksErrors.isCorruption(e) || RocksErrors.isReadError(e)) {
       String file = RocksErrors.file(e);
       error =
           new CorruptionException(

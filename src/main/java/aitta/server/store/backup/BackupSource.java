@@ -7,7 +7,6 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.eventual.hint.SavedHints;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.TableScan;
-import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -93,11 +92,6 @@ public record BackupSource(
   /** A backup stops at the first corrupt table, so all tables are verified. */
   @Override
   public void failed(@Nullable Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      // A read in a known hole has no error of RocksDB as its cause.
-      if (cause instanceof CorruptionException && cause.getCause() != null) {
-        store.suspect(Set.of());
-      }
-    }
+    store.suspectAfter(failure);
   }
 }

@@ -144,4 +144,9 @@ public final class CountedRows implements RowStore {
     }
     inner.repair(table, mark, changes);
   }
+
+  @Override
+  public void addHole(TableId table, Holes.Span span) {
+    inner.addHole(table, span);
+  }
 }

@@ -123,6 +123,14 @@ public record Holes(List<Span> spans) {
     return filled.isEmpty() ? this : new Holes(all);
   }
 
+  public Holes without(Holes other) {
+    Holes left = this;
+    for (Span span : other.spans) {
+      left = left.without(span);
+    }
+    return left;
+  }
+
   /** Returns the exception of a read that cannot tell whether a row of the table exists. */
   public static CorruptionException failure(TableId table) {
     String message = "disk corruption has destroyed rows of " + table + ", which await repair";

@@ -36,6 +36,11 @@ public interface RowStore extends TableRows {
     return false;
   }
 
+  /** Returns whether reads of the table may fail because of reported or confirmed damage. */
+  default boolean isFailing(TableId table) {
+    return isIsolating(table) || !holes(table).isEmpty();
+  }
+
   /** Blocks until all row changes that were applied before this call are on disk. */
   void flush();
 
@@ -49,6 +54,9 @@ public interface RowStore extends TableRows {
    * call this method.
    */
   void fill(TableId table, Holes.Span span, List<RowChange> changes);
+
+  /** Adds a span to the table's {@link Holes}, and keeps its rows. See {@link #fill}. */
+  void addHole(TableId table, Holes.Span span);
 
   /** Like {@link #apply}, but outside of any event, so the sequence number may stay the same. */
   void repair(TableId table, TableMark mark, List<RowChange> changes);
