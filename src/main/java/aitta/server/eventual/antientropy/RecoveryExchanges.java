@@ -308,11 +308,25 @@ final class RecoveryExchanges {
   }
 
   /**
+   * Returns whether exchanges with all reachable nodes, and with at least one, have completed. A
+   * restarted replica needs confirmations from the same nodes; see {@link ReplicaVerification}.
+   */
+  boolean hasGathered(int range, Predicate<NodeId> reachable) {
+    Replica replica = replicas.get(range);
+    return replica != null
+        && !replica.completed.isEmpty()
+        && replica.helpers().stream().filter(reachable).allMatch(replica.completed::contains);
+  }
+
+  /**
    * Applies the rule for catching up to each row, and returns the rows that fail it. If A, B and C
    * have lost different keys, none of them is caught up, but B and C are a quorum for A's keys.
    */
   Holes withoutQuorum(int range, int owners) {
     Replica replica = Objects.requireNonNull(replicas.get(range));
+    if (!replica.completed.containsAll(replica.needs.members())) {
+      return Holes.ALL; // A former owner may have the only copy of any write.
+    }
     int quorum = Math.max(1, needed(owners));
     // Element i holds the rows that fewer than i of the owners so far have intact.
     Holes[] below = new Holes[quorum + 1];

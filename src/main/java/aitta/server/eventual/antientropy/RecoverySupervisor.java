@@ -120,9 +120,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     this.owners = shared.owners();
     this.replicas = setup.replicas();
     this.setup = setup;
-    this.verification =
-        new ReplicaVerification(
-            () -> setup.suspect().getAsBoolean() || setup.copied().getAsBoolean());
+    this.verification = new ReplicaVerification(this::mayHaveLostWrites);
     this.exchangeEnded = context.messageAdapter(Ended.class, ExchangeEnded::new);
     this.log = new RecoveryLog(context.getLog(), millis());
   }
@@ -298,6 +296,19 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     replicas.send(range, new RecoveryProtocol.ApplyVerdict(verdict, replica.incarnation()));
   }
 
+  private boolean mayHaveLostWrites() {
+    return setup.suspect().getAsBoolean() || setup.copied().getAsBoolean();
+  }
+
+  /**
+   * Returns whether a damaged replica may rely on the keys that it has intact. It waits for absent
+   * owners only if its whole data directory may be outdated.
+   */
+  private boolean hasGathered(int range) {
+    return exchanges.hasGathered(range)
+        || !mayHaveLostWrites() && exchanges.hasGathered(range, owners::isReachable);
+  }
+
   private Holes withoutQuorum(int range) {
     return exchanges.withoutQuorum(range, owners.replicaSet(range).n());
   }
@@ -364,8 +375,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
             apply(RecoveryProtocol.Verdict.LOSS_ACCEPTED, range, replica);
           } else if (isVerified && exchanges.hasCaughtUp(range)) {
             apply(RecoveryProtocol.Verdict.CAUGHT_UP, range, replica);
-          } else if (replica.recovery() == RecoveryState.CATCHING_UP
-              && exchanges.hasGathered(range)) {
+          } else if (replica.recovery() == RecoveryState.CATCHING_UP && hasGathered(range)) {
             replicas.send(range, new Gathered(replica.incarnation(), withoutQuorum(range)));
           }
         });

@@ -3,7 +3,6 @@ package aitta.server.eventual.antientropy;
 import aitta.server.cluster.peer.message.RangeMessage.RangeIncarnation;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.table.RecoveryState;
-import aitta.server.eventual.replica.table.RowNames;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -51,7 +50,7 @@ public record VerificationResponse(int[] confirmed, int[] denied) {
             own ->
                 own.recovery() != RecoveryState.CATCHING_UP
                     || own.canVerifyPeer()
-                    || !own.status().unreliableRows().overlaps(new byte[0], RowNames.FIRST_KEY))
+                    || own.lacksAtMostKeys())
         .isPresent();
   }
 

@@ -1,6 +1,9 @@
 package aitta.server.eventual.ownership;
 
+import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.antientropy.ComparedEpochs;
@@ -57,9 +60,23 @@ public record OwnershipRequestHandler(
         ask.id(),
         replica.replicaSet(),
         replica.sealed(),
-        replica.isCaughtUp() && isLogSettled.test(ask.range()),
+        allowsChange(replica) && isLogSettled.test(ask.range()),
         replica.statistics().keys(),
         replica.statistics().bytes(),
         epochs.with(ask.range(), replica.replicaSet().epoch()));
+  }
+
+  /**
+   * Lost keys hold up a change of owners, because the leaving owner may have their last copies.
+   * They do not hold up the replacement of a removed owner. A range must not shrink, however,
+   * because its smaller quorums would hide the loss.
+   */
+  private boolean allowsChange(ReplicaStatistics.ReplicaSummary replica) {
+    ReplicaSet set = replica.replicaSet();
+    Ring ring = owners.ring();
+    return replica.isCaughtUp()
+        || replica.lacksAtMostKeys()
+            && !ring.removedOwnersOf(set).isEmpty()
+            && NextReplicaSet.in(ring, set).filter(next -> next.n() == set.n()).isPresent();
   }
 }

@@ -533,7 +533,7 @@ public final class RangeReplica
   }
 
   private void onVote(State state, Vote vote) {
-    boolean mayVote = tracker.isCaughtUp() && setup.ownership().mayVote().test(range);
+    boolean mayVote = tracker.hasItsVotes() && setup.ownership().mayVote().test(range);
     Acceptor.Reply decision = epoch.vote(vote.request(), mayVote);
     PeerResponse response = new OwnerMessage.Voted(vote.request().id(), decision);
     if (decision instanceof Acceptor.Promised || decision instanceof Acceptor.Sealed) {

@@ -37,8 +37,8 @@ public interface RecoveryProtocol {
   }
 
   /**
-   * Reports that the replica has the data of all other owners, although too few of them are caught
-   * up. That can be enough for a replica that has lost only some keys to disk corruption.
+   * Reports that the replica has the data of the reachable owners, although too few of them are
+   * caught up. That can be enough for a replica that has lost only some keys to disk corruption.
    *
    * @param withoutQuorum the rows that too few of the other owners have intact
    */

@@ -10,6 +10,7 @@ import aitta.server.eventual.replica.table.LostKeys;
 import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.ReplicaTable;
+import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.state.table.Holes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class RecoveryTracker {
   private Completeness completeness;
   private RecoverySources sources;
   private boolean awaitsVerdict;
+  private boolean hasGathered;
   private boolean isCaughtUpOnceDurable;
   private RecoveryStateChanged saved;
 
@@ -148,6 +150,14 @@ final class RecoveryTracker {
     return recovery == RecoveryState.CAUGHT_UP;
   }
 
+  /** Returns whether the replica has all its votes on replica sets, even if it has lost keys. */
+  boolean hasItsVotes() {
+    return isCaughtUp()
+        || hasGathered
+            && table.lost() != null
+            && !lostRows().overlaps(new byte[0], RowNames.FIRST_KEY);
+  }
+
   /** Returns the rows that a damaged replica may lack. Any other replica has none. */
   Holes lostRows() {
     return table.lost() == null || completeness instanceof Completeness.CaughtUp
@@ -159,6 +169,7 @@ final class RecoveryTracker {
   void gathered(Holes withoutQuorum) {
     LostKeys lost = table.lost();
     if (lost != null) {
+      hasGathered = true;
       table.setLost(lost.within(withoutQuorum));
       if (withoutQuorum.isEmpty() || lostRows().isEmpty()) {
         apply(RecoveryProtocol.Verdict.CAUGHT_UP);

@@ -63,7 +63,7 @@ final class ReplicaEpoch {
    * Handles a Paxos prepare or accept request for the next replica set. The caller must persist a
    * promise or an acceptance before sending the response.
    *
-   * @param mayVote false for a replica that is not caught up, which may have lost an earlier vote
+   * @param mayVote false for a replica that may have lost an earlier vote
    */
   Acceptor.Reply vote(OwnerMessage.OwnershipRequest request, boolean mayVote) {
     if (!mayVote || !replicaSet().isOwner(self)) {

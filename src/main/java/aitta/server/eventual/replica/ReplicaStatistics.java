@@ -55,6 +55,11 @@ public final class ReplicaStatistics {
     public boolean isCaughtUp() {
       return recovery == RecoveryState.CAUGHT_UP;
     }
+
+    /** Returns whether the replica has lost nothing, except perhaps keys to disk corruption. */
+    public boolean lacksAtMostKeys() {
+      return !status.unreliableRows().overlaps(new byte[0], RowNames.FIRST_KEY);
+    }
   }
 
   private final Map<Integer, ReplicaSummary> ready = new ConcurrentHashMap<>();

@@ -218,4 +218,15 @@ class RecoveryExchangesTest {
   private static Holes rows(int from, int to) {
     return Holes.NONE.with(new Holes.Span(new byte[] {(byte) from}, new byte[] {(byte) to}));
   }
+
+  @Test
+  void gatheringSkipsAnAbsentNodeButProvesNoQuorumWithoutIt() {
+    exchanges.addAfterShrinking(7, 70, List.of(N2), List.of(N2, N3));
+    assertThat(exchanges.hasGathered(7, node -> false)).isFalse();
+    exchanges.begin(0, N2::equals);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, Holes.NONE, 0);
+    assertThat(exchanges.hasGathered(7, ALL)).isFalse();
+    assertThat(exchanges.hasGathered(7, N2::equals)).isTrue();
+    assertThat(exchanges.withoutQuorum(7, 2)).isEqualTo(Holes.ALL);
+  }
 }

@@ -54,7 +54,7 @@ public final class OwnerMessage {
    *
    * @param replicaSet the newest replica set that the owner knows
    * @param sealed whether the owner has accepted a proposal for the next replica set
-   * @param caughtUp whether the replica counts towards strict reads
+   * @param caughtUp whether the replica is complete enough for the next change of owners
    * @param bytes the size of the replica
    * @param comparedWith the owners with which the replica has completed anti-entropy in this epoch
    */

@@ -3,7 +3,7 @@ package aitta.server.eventual.replica.table;
 /**
  * Describes whether a replica's data can be trusted after startup. A replica that is not caught up
  * accepts writes. It does not count towards the quorum of a strict read or of a read of causal
- * contexts, and it does not vote on the next replica set.
+ * contexts, and it votes on the next replica set only if it has lost nothing but keys.
  */
 public enum RecoveryState {
   /**
