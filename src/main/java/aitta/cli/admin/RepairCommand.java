@@ -1,5 +1,6 @@
 package aitta.cli.admin;
 
+import aitta.api.ClusterReport.Status;
 import aitta.api.LossReport;
 import aitta.api.RepairReport;
 import aitta.cli.option.ExitCodes;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Option;
           + " command then shows the state of the ranges. Unreachable owners are skipped and"
           + " listed under WAITING-FOR.",
       "Exit code 6 means that --wait expired and the repair continues in the background, or"
-          + " that a node did not respond to --accept-loss."
+          + " that --accept-loss got no response from a node, or accepted nothing although"
+          + " replicas are catching up."
     })
 public final class RepairCommand extends ClientSubcommand {
   @Option(
@@ -81,6 +83,11 @@ public final class RepairCommand extends ClientSubcommand {
       printLossReport(loss);
       if (!loss.silent().isEmpty()) {
         return ExitCodes.UNAVAILABLE;
+      } else if (loss.accepted() == 0 && range == null && isCatchingUp(client)) {
+        printNotice(
+            "replicas are still catching up, but other owners may have their data. Wait for"
+                + " them, start or remove any unreachable node, or accept a loss with --range");
+        return ExitCodes.UNAVAILABLE;
       }
     } else {
       client.cluster().repair(range);
@@ -109,6 +116,11 @@ public final class RepairCommand extends ClientSubcommand {
     bar.end(wanted(now[0]).stream().filter(one -> isNewer(one, earlier)).count(), done);
     print(now[0]);
     return done ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+  }
+
+  private static boolean isCatchingUp(AittaClient client) {
+    return client.cluster().status().nodes().stream()
+        .anyMatch(node -> node.status() != Status.UNREACHABLE && node.catchingUp() > 0);
   }
 
   private void printLossReport(LossReport report) {

@@ -231,6 +231,24 @@ class ClusterSubcommandsTest {
   }
 
   @Test
+  void acceptingNothingFailsOnlyWhileReplicasAreCatchingUp() {
+    assertThat(aitta.run("status -o json")).isZero();
+    String status = aitta.out();
+    for (int behind : List.of(0, 1)) {
+      String report = status.replaceAll("(\"catchingUp\" ?: ?)[0-9]+", "$1 " + behind);
+      cluster.intercept(
+          request ->
+              request.target().contains("accept-loss")
+                  ? ScriptedResponse.json(202, "{\"accepted\":0,\"silent\":[]}")
+                  : request.target().equals("/v1/cluster")
+                      ? ScriptedResponse.json(200, report)
+                      : null);
+      assertThat(aitta.run("repair --accept-loss --no-wait")).isEqualTo(behind == 0 ? 0 : 6);
+    }
+    assertThat(aitta.err()).contains("accepted: 0", "start or remove");
+  }
+
+  @Test
   void dryRunOfRepairWithAcceptLossFlagOnlyListsTheAffectedKeyRanges() {
     assertThat(aitta.run("repair --accept-loss --dry-run")).isZero();
     assertThat(aitta.out().lines()).hasSize(3).first().asString().startsWith("RANGE");

@@ -157,7 +157,7 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
 
   /**
    * Returns the ranges in which no reachable owner has caught up, or in which too few Raft replicas
-   * or damaged replicas have recovered to form a majority.
+   * or damaged replicas have recovered to form a majority, or which need a removed owner.
    */
   List<Integer> lostRanges() {
     return ranges.stream().filter(this::isLost).map(ReplicaSet::range).toList();
@@ -170,12 +170,21 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
             && owners(set).stream().noneMatch(this::isSilent))
         || (blocked > 0 && reporting.size() - blocked < set.majority())
         || lacksSnapshotSource(set)
+        || needsRemovedOwner(set)
         || (!unreadable(set.range()).isEmpty()
             && set.n() - behind(set.range()).size() < set.majority());
   }
 
+  /** Returns whether an owner is behind, and too few others remain to intersect every quorum. */
+  private boolean needsRemovedOwner(ReplicaSet set) {
+    long absent = nodes.missing().stream().filter(one -> owners(set).contains(one.node())).count();
+    long removed = set.n() - reporting(set).size() - absent;
+    int behind = behind(set.range()).size();
+    return removed > 0 && behind > 0 && removed + behind >= set.majority();
+  }
+
   /**
-   * Returns whether every Raft replica that could lead is blocked. A leader with holes serves no
+   * Returns whether every Raft replica that could lead is blocked. A leader with holes may serve no
    * snapshot, but the followers that wait for one do not count as blocked.
    */
   private boolean lacksSnapshotSource(ReplicaSet set) {

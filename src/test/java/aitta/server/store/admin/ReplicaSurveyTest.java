@@ -233,4 +233,14 @@ class ReplicaSurveyTest {
     assertThat(report.databases()).isNotEmpty().allMatch(one -> "a".equals(one.leader()));
     assertThat(report.missing()).isEqualTo(missing);
   }
+
+  @Test
+  void rangeIsLostIfAnOwnerCouldCatchUpOnlyWithARemovedOne() {
+    nodes.put(
+        "b", new NodeReplicas(null, Set.of(), Map.of(0, 1), Map.of(0, FOLLOWER), List.of(), null));
+    lose("c", MissingNode.Reason.UNREACHABLE);
+    assertThat(survey().lostRanges()).isEmpty();
+    missing.clear();
+    assertThat(survey().lostRanges()).containsExactly(1);
+  }
 }
