@@ -46,7 +46,7 @@ class GrowingFormatsTest {
           Map.entry("core.version.SiblingsFormat#decode", "0300000000"),
           Map.entry("server.eventual.hint.Hint#decode", "01050300000000"),
           Map.entry("server.strong.table.RaftFormat#decodeMessage", "030701020304000506"),
-          Map.entry("server.strong.table.SnapshotChunk#decode", "03010203000101010102"),
+          Map.entry("server.strong.table.SnapshotChunk#decode", "030102030001010101020101030104"),
           Map.entry("server.strong.replica.RaftEventSerializer#decode", "0101030500"),
           Map.entry(
               "server.persistence.state.TableState#decode", "0209010000000000000007010161026100"),

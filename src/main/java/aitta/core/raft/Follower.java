@@ -74,6 +74,18 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
     }
   }
 
+  /**
+   * Reports the log position to a less preferred leader. That leader then repeats the leadership
+   * transfer that this replica may have declined.
+   */
+  void reclaimLeadership(RaftProtocol raft) {
+    List<NodeId> owners = raft.members.owners();
+    int rank = owners.indexOf(raft.self);
+    if (leader != null && raft.canLead() && rank >= 0 && rank < owners.indexOf(leader)) {
+      rejectAppend(raft, leader, raft.entries.lastIndex() + 1);
+    }
+  }
+
   private static void committed(RaftProtocol raft, NodeId from, Position last) {
     if (raft.entries.has(last)) {
       raft.commitIndex = Math.max(raft.commitIndex, last.index());

@@ -408,6 +408,8 @@ public final class RaftProtocol {
       avoidsLeadership = signal == Fact.Signal.HAND_OVER;
       if (avoidsLeadership && role instanceof Leader leader) {
         leader.transferLeadership(this);
+      } else if (!avoidsLeadership && role instanceof Follower follower) {
+        follower.reclaimLeadership(this);
       }
     }
   }

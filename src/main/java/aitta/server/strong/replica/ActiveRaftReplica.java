@@ -415,7 +415,7 @@ final class ActiveRaftReplica {
    */
   @Nullable EventBatch advance() {
     disks.passOverSlowDisks(reachable);
-    disks.yieldWhileDiskIsFullOrSlow(nowMillis());
+    disks.yieldWhileDiskIsUnfit(table, nowMillis());
     if (filler.advance(state.applied())) {
       requests.onRowsFilled();
     }
@@ -481,7 +481,7 @@ final class ActiveRaftReplica {
    * rows for the whole range.
    */
   private void serveSnapshots() {
-    if (!raft.hasIntactStateMachine() || !setup.store().holes(table).isEmpty()) {
+    if (!raft.hasIntactStateMachine() || filler.holdsUpSnapshots()) {
       snapshotSender.refuseAll();
     } else if (snapshotSender.isAsked()) {
       Position at = events.isInFlight() ? null : raft.snapshotAt(state.applied()).orElse(null);

@@ -3,11 +3,13 @@ package aitta.server.strong.replica;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Fact;
 import aitta.core.raft.RaftProtocol;
+import aitta.server.persistence.state.table.TableId;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Keeps the leadership of a range away from slow or full disks. Confined to the replica's actor.
+ * Keeps the leadership of a range away from slow, full or failing disks. Confined to the replica's
+ * actor.
  */
 final class DiskAvoidance {
   private static final long HAND_OVER_MILLIS = 2_000;
@@ -44,12 +46,14 @@ final class DiskAvoidance {
   }
 
   /**
-   * Tries to transfer the leadership while the local disk is full or slow. The attempt is repeated
-   * periodically, because the other owners may decline. A slow leader may never become idle.
+   * Tries to transfer the leadership while the local disk is full, slow or failing. The attempt is
+   * repeated periodically, because the other owners may decline. A slow leader may never become
+   * idle.
    */
-  void yieldWhileDiskIsFullOrSlow(long nowMillis) {
+  void yieldWhileDiskIsUnfit(TableId table, long nowMillis) {
     boolean isSlow = slowDisks.contains(setup.self());
-    if (isYielding != (isSlow || setup.diskBudget().isDiskFull())) {
+    if (isYielding
+        != (isSlow || setup.diskBudget().isDiskFull() || setup.store().isFailing(table))) {
       isYielding = !isYielding;
       handOverAtMillis = isSlow ? nowMillis + HAND_OVER_MILLIS : handOverAtMillis;
       step.accept(isYielding ? Fact.Signal.HAND_OVER : Fact.Signal.MAY_LEAD);

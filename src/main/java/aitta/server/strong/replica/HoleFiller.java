@@ -2,6 +2,7 @@ package aitta.server.strong.replica;
 
 import static aitta.server.strong.replica.LogRepair.DETACHED;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Members;
 import aitta.core.raft.Position;
@@ -22,18 +23,17 @@ import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.SnapshotChunk;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,6 +69,7 @@ final class HoleFiller {
   private final Peers peers;
   private final RaftTable rows;
   private final LogRepair repair;
+  private final OutdatedRows outdated;
   private final RaftProtocol raft;
   private final ActorRef<RaftReplica.Command> replica;
   private final LongConsumer startTimer;
@@ -83,6 +84,8 @@ final class HoleFiller {
   private boolean isActive;
   private boolean isStuck;
   private Holes accepted = Holes.NONE;
+  private Holes withoutCopy = Holes.NONE; // the spans that all other replicas have reported to lack
+  private boolean mayHaveOutdatedRows = true;
 
   /**
    * Creates an idle filler.
@@ -104,6 +107,7 @@ final class HoleFiller {
     peers = setup.peers();
     rows = new RaftTable(table, store);
     repair = new LogRepair(table, store);
+    outdated = new OutdatedRows(repair);
     slot = setup.transfers().snapshots().newSlot(() -> replica.tell(RaftReplica.Resume.INSTANCE));
   }
 
@@ -124,6 +128,12 @@ final class HoleFiller {
         found.addAll(chunk.rows());
         to = chunk.next().length == 0 ? to : chunk.next();
       }
+    }
+    if (!isComplete
+        && fetch.isLossAccepted()
+        && !isBefore(from, SnapshotChunk.FIRST)
+        && isBefore(from, SnapshotChunk.END)) {
+      to = outdated.read(new Span(from, to), setup.transfers().minBatchBytes(), found);
     }
     if (rows.unlessLost(Layout.REBUILD) != null) {
       found.add(new Row(Layout.REBUILD, new byte[0]));
@@ -171,8 +181,14 @@ final class HoleFiller {
    * @return whether rows have changed
    */
   boolean advance(long applied) {
-    if (!raft.isWhole() || store.holes(table).isEmpty()) {
+    boolean hasHoles = !store.holes(table).isEmpty();
+    if (mayHaveOutdatedRows && !hasHoles) {
+      repair.delete(OutdatedRows.ROWS);
+    }
+    mayHaveOutdatedRows = hasHoles;
+    if (!raft.isWhole() || !hasHoles) {
       isStuck = false;
+      withoutCopy = Holes.NONE;
       if (raft.isWhole()) {
         accepted = Holes.NONE;
       }
@@ -217,10 +233,14 @@ final class HoleFiller {
       if (others.isEmpty()
           && accepted.contains(span.from())
           && setup.self().equals(raft.leader().orElse(null))) {
-        giveUp(new Span(span.from(), to));
+        List<Row> own = new ArrayList<>();
+        to = outdated.read(new Span(span.from(), to), setup.transfers().minBatchBytes(), own);
+        giveUp(new Span(span.from(), to), own);
         return true;
       }
       isStuck = true;
+      Span asked = new Span(span.from(), to);
+      withoutCopy = others.isEmpty() ? withoutCopy.with(asked) : withoutCopy.without(asked);
       continueAt(to, 0);
     }
     return false;
@@ -265,15 +285,16 @@ final class HoleFiller {
     continueAt(span.to(), 0);
   }
 
-  private void giveUp(Span span) {
+  private void giveUp(Span span, List<Row> ownOutdated) {
     LOG.warn("range {}: an operator has accepted the loss of {}", table.range(), describe(span));
     Map<byte[], RowChange> changes = new TreeMap<>(Arrays::compareUnsigned);
     // The pages and the detached entries are replayed in the order of their positions.
-    Queue<SnapshotChunk> copies =
-        pages.values().stream()
-            .map(Page::chunk)
-            .sorted(Comparator.comparing(SnapshotChunk::at))
-            .collect(Collectors.toCollection(ArrayDeque::new));
+    Queue<SnapshotChunk> copies = new PriorityQueue<>(Comparator.comparing(SnapshotChunk::at));
+    copies.addAll(OutdatedRows.in(ownOutdated));
+    for (Page page : pages.values()) {
+      copies.add(page.chunk());
+      copies.addAll(OutdatedRows.in(page.chunk().rows()));
+    }
     repair.visit(
         DETACHED,
         entry -> {
@@ -282,7 +303,9 @@ final class HoleFiller {
           }
           collect(LogRepair.rowsOf(entry).toList(), span, changes);
         });
-    copies.forEach(chunk -> collect(chunk.rows(), span, changes));
+    while (!copies.isEmpty()) {
+      collect(copies.remove().rows(), span, changes);
+    }
     changes.keySet().removeIf(row -> rows.unlessLost(row) != null);
     changes.put(Layout.REBUILD, RowChange.put(Layout.REBUILD, new byte[0]));
     store.fill(table, span, List.copyOf(changes.values()));
@@ -357,6 +380,18 @@ final class HoleFiller {
   /** Returns whether the table has a hole that no reachable replica could fill. */
   boolean isStuck() {
     return isStuck;
+  }
+
+  /**
+   * Returns whether snapshots must wait, because another replica may still fill a hole. If the
+   * range moved on without that replica, its copy would become outdated. Any other hole becomes a
+   * part of the snapshot, so that it costs only its own keys.
+   */
+  boolean holdsUpSnapshots() {
+    Holes holes = store.holes(table);
+    return !holes.isEmpty()
+        && !(setup.level().get().includes(FeatureLevel.FOURTH)
+            && holes.without(withoutCopy).isEmpty());
   }
 
   /** Abandons the current request. */

@@ -8,6 +8,7 @@ import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
 import aitta.core.raft.Write;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -158,7 +159,11 @@ final class PendingEvents {
     if (recordedState.table() == HardState.Table.WHOLE) {
       chunk = null; // Rows and holes may be replaced only once the table is recorded as incomplete.
     } else if ((chunk != null || isDiscarding) && !store.holes(table).isEmpty()) {
-      store.fill(table, chunk == null ? LogRepair.OBJECTS : chunk.span(), List.of());
+      Holes replaced =
+          chunk == null
+              ? Holes.NONE.with(LogRepair.OBJECTS)
+              : Holes.NONE.with(chunk.span()).without(chunk.rows().holes());
+      replaced.spans().forEach(span -> store.fill(table, span, List.of()));
     }
     // Entries that were applied after a chunk would overwrite its rows. The last chunk removes the
     // whole log in one batch, so a long log must be compacted first.
@@ -178,6 +183,8 @@ final class PendingEvents {
     SnapshotReceiver.ReceivedChunk completed = null;
     if (part != null) {
       SnapshotChunk.Differences differences = part.rows().differencesTo(store, table, part.from());
+      new OutdatedRows(new LogRepair(table, store))
+          .adoptHoles(part.rows().holes(), differences.changes(), state.at());
       events.add(new SnapshotChunkInstalled(differences.changes()));
       // If not all differences fit into this batch, the next batch continues with the same chunk.
       completed = differences.areAll() ? part : null;

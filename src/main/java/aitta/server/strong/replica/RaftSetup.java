@@ -1,5 +1,6 @@
 package aitta.server.strong.replica;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Members;
 import aitta.core.ring.Owners;
@@ -16,6 +17,7 @@ import aitta.server.support.clock.NodeClock;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -48,12 +50,14 @@ public record RaftSetup(
     Retention retention,
     LogStarts starts,
     RaftStatistics statistics,
-    ChangeSignals signals) {
+    ChangeSignals signals,
+    Supplier<FeatureLevel> level) {
 
   /** Returns the voting configuration of a range in the newest epoch that this node knows. */
   public static Members membersOf(Owners owners, int range) {
     ReplicaSet set = owners.replicaSet(range);
     Set<NodeId> departed = new HashSet<>(set.before());
+    departed.addAll(set.owners());
     departed.removeAll(owners.members());
     return new Members(set.epoch(), set.owners(), set.before(), departed);
   }

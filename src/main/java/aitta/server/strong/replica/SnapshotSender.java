@@ -1,11 +1,13 @@
 package aitta.server.strong.replica;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message;
 import aitta.core.raft.Position;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftReplica.FetchSnapshotChunk;
@@ -41,6 +43,7 @@ final class SnapshotSender {
 
   private static final class Transfer {
     final Position at;
+    final Holes holes;
     final long firstRequestId;
     @Nullable RowScan scan; // null once the follower has installed the snapshot
     long neededAfter;
@@ -50,7 +53,8 @@ final class SnapshotSender {
     @Nullable RetransmissionFilter filter; // of that chunk
     boolean isLastSent;
 
-    Transfer(RowScan scan, Position at, long firstRequestId) {
+    Transfer(RowScan scan, Holes holes, Position at, long firstRequestId) {
+      this.holes = holes;
       this.scan = scan;
       this.at = at;
       this.firstRequestId = firstRequestId;
@@ -141,8 +145,13 @@ final class SnapshotSender {
           continue;
         }
         end(fetch.from());
+        // The store records a hole before its rows disappear, so the scan is opened first.
+        RowScan scan =
+            setup.level().get().includes(FeatureLevel.FOURTH)
+                ? setup.store().scanReadable(table, SnapshotChunk.FIRST, SnapshotChunk.END)
+                : SnapshotChunk.scan(setup.store(), table);
         Transfer started =
-            new Transfer(SnapshotChunk.scan(setup.store(), table), tableAt, fetch.request().id());
+            new Transfer(scan, setup.store().holes(table), tableAt, fetch.request().id());
         started.heardMillis = nowMillis;
         transfers.put(fetch.from(), started);
       }
@@ -179,7 +188,7 @@ final class SnapshotSender {
     StrongMessage.FetchObjects request = fetch.request();
     SnapshotChunk chunk = SnapshotChunk.read(scan, transfer.at, request.from(), chunkBytes(fetch));
     scan.suspend();
-    byte[] encoded = chunk.encode();
+    byte[] encoded = chunk.withHoles(transfer.holes, request.from()).encode();
     permit.loaded(encoded.length);
     fetch.replyTo().tell(new StrongMessage.ObjectsPage(request.id(), encoded));
     permit.free(encoded.length);

@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.raft.Position;
 import aitta.core.strong.row.Rows.Row;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
@@ -18,8 +19,9 @@ import java.util.Objects;
  *
  * @param at the last entry that the snapshot includes
  * @param next the row at which the next chunk starts; empty in the last chunk
+ * @param holes where the chunk may lack rows. There are none before feature level 4
  */
-public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
+public record SnapshotChunk(Position at, List<Row> rows, byte[] next, Holes holes) {
   public static final byte[] FIRST = {0, 'S'};
   public static final byte[] END = {0, 'S' + 1};
 
@@ -42,6 +44,16 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
    *     example after a bulk delete on the leader
    */
   public record Differences(List<RowChange> changes, boolean areAll) {}
+
+  public SnapshotChunk(Position at, List<Row> rows, byte[] next) {
+    this(at, rows, next, Holes.NONE);
+  }
+
+  /** Adds the holes of the table to a chunk that starts at row {@code from}. */
+  public SnapshotChunk withHoles(Holes ofTable, byte[] from) {
+    return new SnapshotChunk(
+        at, rows, next, ofTable.within(from.length == 0 ? FIRST : from, end()));
+  }
 
   /** Opens a point-in-time scan of all object rows in a table. */
   public static RowScan scan(RowStore store, TableId table) {
@@ -80,7 +92,7 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
     List<RowChange> changes = new ArrayList<>();
     int i = 0;
     long deleted = 0;
-    try (RowScan own = store.scan(table, from.length == 0 ? FIRST : from, end())) {
+    try (RowScan own = store.scanReadable(table, from.length == 0 ? FIRST : from, end())) {
       boolean has = own.next();
       while (has || i < rows.size()) {
         Row theirs = i < rows.size() ? rows.get(i) : null;
@@ -127,6 +139,10 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
     Output out = new Output(capacity).putBytes(RaftFormat.encode(at)).putBytes(next);
     out.putVarint(rows.size());
     rows.forEach(row -> out.putBytes(row.name()).putBytes(row.stored()));
+    if (!holes.isEmpty()) {
+      out.putVarint(holes.spans().size());
+      holes.spans().forEach(span -> out.putBytes(span.from()).putBytes(span.to()));
+    }
     return out.toBytes();
   }
 
@@ -135,6 +151,10 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
     Position at = RaftFormat.readPosition(new Input(in.getBytes()));
     byte[] next = in.getBytes();
     List<Row> rows = in.getList(2, () -> new Row(in.getBytes(), in.getBytes()));
-    return new SnapshotChunk(at, rows, next);
+    List<Holes.Span> holes =
+        in.remaining() == 0
+            ? List.of()
+            : in.getList(2, () -> new Holes.Span(in.getBytes(), in.getBytes()));
+    return new SnapshotChunk(at, rows, next, new Holes(holes));
   }
 }

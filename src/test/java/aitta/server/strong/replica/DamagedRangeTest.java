@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
@@ -14,12 +15,14 @@ import aitta.core.raft.Members;
 import aitta.core.raft.Position;
 import aitta.core.request.Outcome;
 import aitta.core.ring.DeparturePlan;
+import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
+import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.StateStore;
@@ -43,6 +46,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -258,6 +262,7 @@ class DamagedRangeTest {
     List.of(B, C).forEach(this::markAsHalfCopied);
     damage(A, row("oats"));
     members.owners().forEach(this::start);
+    replicas.values().forEach(replica -> replica.level = FeatureLevel.SECOND);
     acceptLoss(B, C);
     await().until(() -> replicas.get(B).states.waiting().length == 0);
     await().until(() -> replicas.get(C).states.waiting().length == 0);
@@ -408,6 +413,75 @@ class DamagedRangeTest {
     assertThat(run("GET", "oats")).contains("newer");
   }
 
+  @Test
+  void leaderWhoseReadsFailYieldsUntilItsTableIsVerified() {
+    begin(A, B, C);
+    replicas.get(A).run(command("GET", "oats"));
+    store(A).suspect(Set.of(TABLE));
+    await().until(() -> !leads(A) && (leads(B) || leads(C)));
+    run("SET", "new", "1");
+    awaitEqualTables();
+
+    store(A).isolateDamage();
+    await().until(() -> leads(A));
+  }
+
+  private boolean leads(NodeId node) {
+    return replicas.get(node).ask(command("GET", "oats")) instanceof PeerMessage.Forwarded;
+  }
+
+  /** Only A has the key rye, and it has missed the newest value of oats. */
+  @Test
+  void holesWithoutACurrentCopyCostOnlyTheirKeysOnceTheDeadOwnerIsRemoved() {
+    leaveABehindTheLog();
+    List.of(B, C).forEach(this::stop);
+    damage(B, row("rye"));
+    damage(B, row("oats"));
+    Ring ring =
+        Ring.create(
+                "ring", Stream.of(A, B, C).map(id -> new RingMember(id, "zone", 1)).toList(), 16, 3)
+            .withoutMember(C);
+    members = RaftSetup.membersOf(new Owners(A, () -> ring, node -> true), RANGE);
+    List.of(A, B).forEach(this::start);
+
+    assertThat(run("SET", "new", "1")).isEqualTo("+OK\r\n");
+    assertThat(outcome("GET", "oats")).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(store(A).holes(TABLE)).isEqualTo(store(B).holes(TABLE));
+    await().until(() -> replicas.values().stream().allMatch(one -> one.states.isSettled(RANGE, 1)));
+
+    List.of(A, B).forEach(this::stop);
+    NodeId successor = new NodeId("d");
+    members = new Members(2, List.of(B, A, successor), members.owners(), Set.of(C));
+    members.owners().forEach(this::start);
+    await().until(() -> store(successor).holes(TABLE).equals(store(B).holes(TABLE)));
+    acceptLoss(A, B, successor);
+    assertThat(run("MGET", "oats", "rye")).contains("rolled", "dark");
+    assertThat(run("DBSIZE")).isEqualTo(":44\r\n");
+    awaitEqualTables();
+    await()
+        .until(
+            () -> {
+              try (RowScan kept =
+                  store(A).scan(TABLE, OutdatedRows.ROWS.from(), OutdatedRows.ROWS.to())) {
+                return !kept.next();
+              }
+            });
+  }
+
+  @Test
+  void snapshotWaitsForAnAbsentOwnerThatCanFillTheHole() {
+    leaveABehindTheLog();
+    List.of(B, C).forEach(this::stop);
+    damage(B, row("oats"));
+    List.of(A, B).forEach(this::start);
+    await().until(() -> replicas.get(B).states.waiting().length == 1);
+    assertThat(store(A).holes()).isEmpty();
+
+    start(C);
+    assertThat(run("GET", "oats")).contains("newer");
+    awaitEqualTables();
+  }
+
   private void leaveABehindTheLog() {
     begin(A, B, C);
     stop(A);
@@ -537,9 +611,21 @@ class DamagedRangeTest {
     return new String(((Outcome.CommandsDone) done).reply(), ISO_8859_1);
   }
 
-  /** The first running owner is the preferred leader, so it leads sooner or later. */
+  /** Tries the running replicas until one of them leads. */
   private Outcome outcome(String... words) {
-    return replicas.get(replicas.containsKey(A) ? A : B).run(command(words));
+    return await()
+        .pollDelay(Duration.ZERO)
+        .pollInSameThread()
+        .until(
+            () ->
+                members.owners().stream()
+                    .filter(replicas::containsKey)
+                    .map(node -> replicas.get(node).ask(command(words)))
+                    .filter(PeerMessage.Forwarded.class::isInstance)
+                    .map(reply -> ((PeerMessage.Forwarded) reply).outcome())
+                    .findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   /** Waits until all owners have applied their whole logs, and have the same rows and no holes. */

@@ -2,6 +2,7 @@ package aitta.server.strong.replica;
 
 import static org.awaitility.Awaitility.await;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.raft.HardState.Loss;
@@ -91,6 +92,8 @@ public final class RaftReplicaUnderTest {
 
   /** Runs at the beginning of each attempt on a worker thread. */
   volatile Runnable beforeLongRun = () -> {};
+
+  volatile FeatureLevel level = FeatureLevel.NEWEST;
 
   /** False imitates release 1.1.0. */
   volatile boolean knowsFetchRows = true;
@@ -255,7 +258,8 @@ public final class RaftReplicaUnderTest {
             new Retention(Duration.ofDays(1), Optional::empty, range -> Long.MAX_VALUE),
             new LogStarts(self, Dot.drawWriter(new Random())),
             statistics,
-            new ChangeSignals());
+            new ChangeSignals(),
+            () -> level);
     router =
         RaftRouter.start(
             setup, range -> table, failure -> {}, system::spawn, system.kit().scheduler());
@@ -295,7 +299,7 @@ public final class RaftReplicaUnderTest {
         .outcome();
   }
 
-  private PeerMessage.PeerResponse ask(Request request) {
+  PeerMessage.PeerResponse ask(Request request) {
     return system.get(send(request, TestLimits.REQUEST));
   }
 
