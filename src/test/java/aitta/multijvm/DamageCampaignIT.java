@@ -17,6 +17,7 @@ import aitta.cluster.TestNode;
 import aitta.core.model.Key;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.persistence.state.StoppedStore;
+import aitta.testing.BadSectors;
 import aitta.testing.FileDamage;
 import java.io.File;
 import java.io.IOException;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Damages each kind of file in the data directories of real nodes, such that every key keeps an
@@ -184,6 +186,53 @@ class DamageCampaignIT {
             damage.apply(newest(cluster.node(damage.ordinal()), HEADS).get(0), 21);
           }
         });
+  }
+
+  /** No client reads the damaged values, so the transfers to the new node find them. */
+  @Test
+  @Tag("endurance")
+  void deadNodeIsReplacedAlthoughBothSurvivorsHaveBadSectors(@TempDir Path dir) throws Exception {
+    try (TestCluster nodes =
+        TestCluster.of("bad-sectors", 3).with("LD_PRELOAD", BadSectors.library(dir)).start()) {
+      cluster = nodes;
+      List<List<Item>> lists = new ArrayList<>();
+      for (int bytes : List.of(3000, 8000)) {
+        lists.add(write(true, 40, bytes));
+        lists.add(write(false, 24, bytes, this::keyInFirstRange));
+      }
+      stop(cluster.nodes());
+      List<TestNode> survivors = List.of(cluster.node(0), cluster.node(1));
+      for (TestNode node : survivors) {
+        StoppedStore.compact(node.dataDir().resolve("state"));
+        for (List<Item> list : lists) {
+          addBadSector(node, list.get(6 + 12 * survivors.indexOf(node)));
+        }
+      }
+      survivors.forEach(TestNode::start);
+      survivors.forEach(TestNode::awaitReady);
+      TestNode successor = cluster.addNode("n4");
+      successor.startAndAwaitReady();
+      TestCluster.awaitUnreachable(successor, List.of(cluster.node(2)));
+
+      successor.run("remove n3 --force --wait 2m");
+
+      awaitReadable(successor, items);
+      scrubUntilRepaired();
+      items.forEach(this::awaitThreeCopies);
+      successor.run("backup after-the-removal");
+    }
+  }
+
+  private static void addBadSector(TestNode node, Item item) throws IOException {
+    int found = 0;
+    for (Path file : files(node, item.value().length() < 4096 ? SST : BLOB)) {
+      int at = item.offsetIn(Files.readString(file, ISO_8859_1), 0);
+      if (at >= 0) {
+        BadSectors.add(file, at);
+        found++;
+      }
+    }
+    assertThat(found).as("files with %s", item).isPositive();
   }
 
   /** No node can tell what its gap held, so an operator must accept a loss, which costs no key. */

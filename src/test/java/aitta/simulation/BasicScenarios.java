@@ -110,6 +110,20 @@ final class BasicScenarios {
         seed, random, nodes(random), draws -> keysOfOneRange(8, draws), Script::outdatedSurvivor);
   }
 
+  static Plan damagedSurvivors(long seed, SplittableRandom random) {
+    List<Key> keys = keysOfOneRange(6, random);
+    Script script = new Script(random, keys);
+    boolean overwrites = random.nextInt(3) == 0;
+    script.damagedSurvivors(overwrites);
+    int nodes = 4 + random.nextInt(2);
+    return new Plan(seed, nodes, nodes, 3, keys, script.actions())
+        .with(Option.STRONG_BUCKET)
+        .with(Option.MODERATE_SKEW)
+        .with(Option.RAFT_STORAGE_FAULTS)
+        .with(Option.REMOVAL_MUST_END)
+        .with(Option.OVERWRITTEN_DAMAGE, overwrites);
+  }
+
   private static List<Key> keysOfOneRange(int count, SplittableRandom random) {
     int range = random.nextInt(SimulatedCluster.RANGES);
     return Stream.iterate(0, i -> i + 1)

@@ -68,6 +68,10 @@ enum Option {
   CONNECTED_READERS,
   /** Most strong writes have no deduplication id, like those of the HTTP API. */
   HTTP_WRITES,
+  /** A removed node must lose all its ranges before an operator accepts any loss. */
+  REMOVAL_MUST_END,
+  /** A client overwrites a damaged key, so its repair may need an operator after the removal. */
+  OVERWRITTEN_DAMAGE,
   /**
    * The nodes start from empty directories and run the production membership; see {@link
    * WholeNodeRun}. Only the {@link WholeNodeScenarios} support this option and those below.

@@ -18,6 +18,9 @@ import java.util.function.BiConsumer;
 
 /** Injects storage faults into Raft replicas: damaged tables and full disks. */
 final class RaftFaults {
+  /** A special value of {@link Plan.Action#lastsMillis} for damage that costs no object. */
+  static final long ONLY_INDEXES = 1;
+
   private static final long MILLI = 1_000_000;
 
   /**
@@ -64,14 +67,15 @@ final class RaftFaults {
    * Destroys a block of one replica's table, or different object rows on every owner. A range's
    * only copy loses just index rows, because the checks allow no lost objects.
    *
-   * @param isScripted whether the plan schedules the crashes itself
+   * @param mode 0 or {@link #ONLY_INDEXES} if the plan schedules the crashes itself
    */
-  void damage(SimulatedNode node, int range, boolean isScripted, SplittableRandom random) {
+  void damage(SimulatedNode node, int range, long mode, SplittableRandom random) {
+    boolean isScripted = mode == 0 || mode == ONLY_INDEXES;
     if (!node.isUp() || !canTolerateLoss(range)) {
       return;
     }
     List<SimulatedNode> owners = cluster.ownersOf(range);
-    if (hasOnlyCopy(node, range)) {
+    if (mode == ONLY_INDEXES || hasOnlyCopy(node, range)) {
       destroy(node, range, INDEXES, isScripted, random);
     } else if (isScripted || owners.size() < 3 || random.nextBoolean()) {
       int block = isScripted ? BLOCKS.size() - 1 : random.nextInt(BLOCKS.size());

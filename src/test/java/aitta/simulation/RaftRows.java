@@ -59,6 +59,8 @@ final class RaftRows implements Rows {
   String differenceTo(RaftRows other) {
     if (applied() != other.applied()) {
       return this + " instead of " + other;
+    } else if (!disk.holes(table).isEmpty() || !other.disk.holes(other.table).isEmpty()) {
+      return "rows that holes keep from being compared with those";
     }
     try (RowScan one = disk.scan(table, FIRST, END);
         RowScan two = other.disk.scan(other.table, FIRST, END)) {

@@ -198,6 +198,8 @@ enum Scenario {
   LOST_MAJORITY(RegionScenarios::lostMajority),
   /** An owner returns from before two tombstone collections, while two others are damaged. */
   OUTDATED_SURVIVOR(BasicScenarios::outdatedSurvivor),
+  /** An owner is removed while the others have damaged rows in both engines. */
+  DAMAGED_SURVIVORS(BasicScenarios::damagedSurvivors),
   /** Buckets are made strong while nodes join or lose their disks, and the settings are delayed. */
   LATE_SETTINGS(WholeNodeScenarios::lateSettings),
   /**

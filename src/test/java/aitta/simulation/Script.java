@@ -134,6 +134,50 @@ final class Script {
     }
   }
 
+  /**
+   * Adds a sequence in which an owner dies and is removed. One survivor loses a value, a tombstone
+   * and strong rows, and the other loses another value. That other survivor may also lag behind the
+   * Raft log.
+   */
+  void damagedSurvivors(boolean overwrites) {
+    int[] owners = someOrder();
+    for (int key = 0; key < keys.size(); key++) {
+      strictWrites(key, 1);
+    }
+    strongRequests(8);
+    add(Kind.STRICT_DELETE, 0, Plan.ANY, 0);
+    at += 3_000;
+    boolean lags = random.nextBoolean();
+    if (lags) {
+      long back = at + 12_000;
+      add(Kind.CRASH, 0, owners[1], back - at);
+      strongRequests(40);
+      at = back - 100;
+    }
+    add(Kind.REMOVE, 0, owners[2], 0);
+    at += lags ? 0 : random.nextLong(7_000);
+    add(Kind.DAMAGE_LOG, 0, owners[0], lags ? RaftFaults.ONLY_INDEXES : 0);
+    for (int key = 0; key < 3; key++) {
+      at += random.nextLong(1_000);
+      add(Kind.DAMAGE_KEY, key, owners[key / 2], 0);
+      if (overwrites && key == 1) {
+        add(Kind.WRITE, key, owners[1], 0);
+      }
+    }
+    for (int key = 0; key < keys.size(); key++) {
+      strictReads(key, 1);
+      strictWrites(3 + random.nextInt(3), 1);
+      strongRequests(2);
+    }
+  }
+
+  private void strongRequests(int count) {
+    for (int i = 0; i < count; i++) {
+      add(Kind.STRONG, 0, Plan.ANY, 0);
+      at += random.nextLong(250);
+    }
+  }
+
   /** The deleted keys are newer than the backup, so not even an accepted loss may restore them. */
   void outdatedSurvivor() {
     int[] owners = someOrder();

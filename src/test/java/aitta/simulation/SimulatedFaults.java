@@ -110,7 +110,7 @@ final class SimulatedFaults {
           logs.damage(
               node,
               cluster.keyOf(action, random).range(SimulatedCluster.RANGES),
-              action.lastsMillis() == 0,
+              action.lastsMillis(),
               random);
       case DAMAGE_KEY, DAMAGE_ROWS, DAMAGE_TABLE ->
           damage(node, cluster.keyOf(action, random), action.kind(), random);

@@ -146,6 +146,9 @@ final class Simulation {
       if (steps % 5 == 0) {
         plan.keys().forEach(clients::resolveExcessSiblings);
       }
+      if (steps == MAX_REST_STEPS / 3 && plan.has(Option.REMOVAL_MUST_END)) {
+        requireEndOfRemoval();
+      }
       for (int range : cluster.ranges()) {
         if (steps >= MAX_REST_STEPS / 3) {
           acceptLossOfOnlyCopy(range);
@@ -169,6 +172,22 @@ final class Simulation {
     if (cluster.audit().isClean()) {
       cluster.audit().pass(Check.COMES_TO_REST);
       checkAtRest();
+    }
+  }
+
+  /** Checks that no range has a removed owner, and that all verifiable repairs have ended. */
+  private void requireEndOfRemoval() {
+    for (int range : cluster.ranges()) {
+      for (SimulatedNode owner : cluster.ownersOf(range)) {
+        if (owner.isAbsent()
+            || !plan.has(Option.OVERWRITTEN_DAMAGE) && !owner.process().state().isCaughtUp(range)) {
+          cluster
+              .audit()
+              .fail(
+                  Check.COMES_TO_REST,
+                  "range " + range + " still waits for " + owner.id + " after a removal");
+        }
+      }
     }
   }
 
