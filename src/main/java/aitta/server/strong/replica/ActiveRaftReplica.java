@@ -423,7 +423,7 @@ final class ActiveRaftReplica {
    */
   @Nullable EventBatch advance() {
     disks.passOverSlowDisks(reachable);
-    disks.yieldWhileDiskIsFullOrSlow(nowMillis());
+    disks.yieldWhileDiskIsUnfit(table, nowMillis());
     if (filler.advance(state.applied())) {
       requests.onRowsFilled();
     }
@@ -490,7 +490,7 @@ final class ActiveRaftReplica {
    * rows for the whole range.
    */
   private void serveSnapshots() {
-    if (!raft.hasIntactStateMachine() || !setup.store().holes(table).isEmpty()) {
+    if (!raft.hasIntactStateMachine() || filler.holdsUpSnapshots()) {
       snapshotSender.refuseAll();
     } else if (snapshotSender.isAsked()) {
       Position at = events.isInFlight() ? null : raft.snapshotAt(state.applied()).orElse(null);
