@@ -7,7 +7,7 @@ import java.util.Comparator;
  * The versioned membership record of one node. The entry of a removed node is kept as a tombstone,
  * so that gossip from a node that missed the removal cannot undo it.
  *
- * @param version the number of changes to this entry, starting at 1
+ * @param version grows with each change to this entry, starting at 1
  */
 public record RingEntry(RingMember member, int version, State state) {
   /**
@@ -24,6 +24,13 @@ public record RingEntry(RingMember member, int version, State state) {
     /** A node that is no longer a member. */
     REMOVED
   }
+
+  /**
+   * The number of versions by which a removal advances an entry, so that it outranks the changes
+   * that it has not seen. For example, A removes C during a partition, while C starts a leave and
+   * cancels it.
+   */
+  private static final int REMOVAL_STEP = 10_000;
 
   private static final Comparator<RingEntry> ORDER =
       Comparator.comparingInt(RingEntry::version)
@@ -65,7 +72,7 @@ public record RingEntry(RingMember member, int version, State state) {
 
   /** Returns the next version of this entry. */
   RingEntry next(RingMember changed, State next) {
-    return new RingEntry(changed, version + 1, next);
+    return new RingEntry(changed, version + (next == State.REMOVED ? REMOVAL_STEP : 1), next);
   }
 
   /**

@@ -76,12 +76,12 @@ class RingTest {
 
     Ring left = joined.withoutMember(N4);
     assertThat(left.members()).doesNotContainKey(N4);
-    assertThat(left.entries()).contains(new RingEntry(node(4), 2, State.REMOVED));
+    assertThat(left.entries()).contains(new RingEntry(node(4), 10_001, State.REMOVED));
     assertThat(left.target()).isEqualTo(before.target());
     assertThat(left.withoutMember(N4)).isSameAs(left);
     assertThat(left.withoutMember(new NodeId("unknown"))).isSameAs(left);
     assertThat(left.withMember(node(4)).entries())
-        .contains(new RingEntry(node(4), 3, State.PRESENT));
+        .contains(new RingEntry(node(4), 10_002, State.PRESENT));
   }
 
   @Test
