@@ -78,6 +78,13 @@ final class ConsoleMockResponses {
         route -> {
           POSTED.add(route.request().url().replaceFirst(".*/n2", ""));
           ObjectNode plan = Reply.JSON.createObjectNode();
+          plan.putArray("nodes")
+              .addObject()
+              .put("id", "n4")
+              .put("sharePlanned", 0.75)
+              .put("usedBytes", 1 << 20)
+              .put("usedBytesPlanned", 2 << 20)
+              .put("capacityBytes", 4 << 20);
           ArrayNode moves = plan.putArray("moves");
           for (int i = 0; i < 2; i++) {
             moves.addObject().put("range", i).put("from", "n2").put("to", "n4");

@@ -278,6 +278,7 @@ class WebConsoleIT {
     Locator dialog = page.getByRole(AriaRole.DIALOG);
     assertThat(dialog).containsText("2 replicas would move");
     assertThat(dialog).containsText("n2 → n4: 2");
+    assertThat(dialog).containsText("75 %");
     browser.check(page, "leave");
     assertThat(ConsoleMockResponses.posted()).containsExactly("/leave?dry-run=true");
     dialog.getByText("Let n2 leave", new Locator.GetByTextOptions().setExact(true)).click();

@@ -49,7 +49,12 @@ public record ReplicationReport(
    *
    * @param region null if no region of the plan matches the node's zone
    * @param bytes the total size of the live values on the node, before compression
-   * @param bytesPlanned an estimate of that size under the plan, for ranges of average size
+   * @param bytesPlanned an estimate of that size under the plan
+   * @param sharePlanned the fraction of all ranges that the node will own. This component and the
+   *     following ones are null if they are unknown.
+   * @param usedBytes the disk space that the node uses
+   * @param usedBytesPlanned an estimate of that space under the plan
+   * @param capacityBytes the disk space that the node can use without touching its reserve
    */
   public record Node(
       String id,
@@ -60,5 +65,9 @@ public record ReplicationReport(
       int rangesToDrop,
       int rangesPlanned,
       long bytes,
-      long bytesPlanned) {}
+      long bytesPlanned,
+      @Nullable Double sharePlanned,
+      @Nullable Long usedBytes,
+      @Nullable Long usedBytesPlanned,
+      @Nullable Long capacityBytes) {}
 }

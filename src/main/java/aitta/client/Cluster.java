@@ -234,10 +234,20 @@ public final class Cluster {
   /**
    * Decommissions a node; see {@link #leave(String)}.
    *
-   * @param force whether to proceed even if fewer nodes than the replication factor would remain
+   * @param force whether to proceed even if fewer nodes than the replication factor would remain,
+   *     or if they lack the disk space
    */
   public void leave(String node, boolean force) {
     accepted(member(node, "leave").with("force", force ? "true" : null), RetrySafety.HARMFUL);
+  }
+
+  /**
+   * Cancels a leave. The node gets its ranges back in the background.
+   *
+   * @throws aitta.client.error.RefusedException if the node is not leaving or cannot be reached
+   */
+  public MovePlan cancelLeave(String node) {
+    return sent(post(member(node, "cancel-leave").toString(), RetrySafety.HARMFUL), MovePlan.class);
   }
 
   /**

@@ -1,8 +1,8 @@
 // Dialogs for making a node leave and for removing a failed node. Both first show which replicas would move.
 
 import { ask, explain, json } from './api.js';
-import { announce, button, dialog, h, put } from './dom.js';
-import { count, many } from './format.js';
+import { announce, button, dialog, h, put, table } from './dom.js';
+import { bytes, count, many } from './format.js';
 import { refresh } from './store.js';
 
 const TEXTS = {
@@ -57,13 +57,19 @@ export async function depart(how, id) {
       h('div', { class: 'buttons' }, button('Cancel', end), confirm)];
   });
   try {
-    const { moves } = await json(`${path}?dry-run=true`, { method: 'POST' });
-    put(plan, show(moves));
+    const { moves, nodes = [], warnings = [] } = await json(`${path}?dry-run=true`, { method: 'POST' });
+    put(plan, show(moves), result(nodes), warnings.map((warning) => h('p', { class: 'mark warn' }, warning)));
     confirm.disabled = false;
   } catch (error) {
     put(plan);
     fail(error);
   }
+}
+
+function result(nodes) {
+  return nodes.length === 0 ? null : table('The expected result', 'result', ['Node', 'Share afterwards', 'Disk use afterwards'],
+    nodes.map((node) => [node.id, `${Math.round(100 * node.sharePlanned)} %`,
+      node.usedBytes ? `${bytes(node.usedBytesPlanned)} of ${bytes(node.capacityBytes)}` : 'unknown']));
 }
 
 function show(moves) {

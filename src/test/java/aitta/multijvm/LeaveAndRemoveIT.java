@@ -147,7 +147,11 @@ class LeaveAndRemoveIT {
           catchThrowableOfType(
               RefusedException.class, () -> client.cluster().planRemove("n2", false));
       assertThat(alive.type()).contains(ProblemType.MEMBERSHIP_CONFLICT);
-      assertThat(client.cluster().planRemove("n2", true)).isNotNull();
+      assertThat(client.cluster().planRemove("n2", true).nodes()).hasSize(2);
+      assertThat(
+              catchThrowableOfType(
+                  RefusedException.class, () -> client.cluster().cancelLeave("n3")))
+          .hasMessageContaining("has already left");
     }
   }
 

@@ -111,7 +111,7 @@ record RingStatistics(
     NodeReport report =
         new NodeReport(
             0, 1_000_000, 1L << 36, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "", "", 0, 0, 0,
-            List.of(), 0);
+            List.of(), 0, 0, 0, Map.of());
     return PeerFormat.encode(new Envelope(new NodeId("node-1"), 1L << 40, 1L << 40, 0, report))
         .length;
   }

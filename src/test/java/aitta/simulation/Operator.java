@@ -5,8 +5,11 @@ import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Ring;
+import aitta.core.ring.RingEntry;
 import aitta.server.cluster.membership.RingChange;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
@@ -21,6 +24,9 @@ final class Operator {
   private final SimulatedCluster cluster;
   private final SimulatedFaults faults;
   private final StrongClients strong;
+  // The entry versions of each node's newest leave, and of its newest confirmed cancellation.
+  private final Map<NodeId, Integer> leaves = new HashMap<>();
+  private final Map<NodeId, Integer> cancellations = new HashMap<>();
   private SimulatedNode toRemove; // a lost node whose removal is pending, or null
 
   Operator(SimulatedCluster cluster, SimulatedFaults faults, StrongClients strong) {
@@ -35,6 +41,7 @@ final class Operator {
       case JOIN -> join();
       case LEAVE -> leave(node, random, false);
       case LEAVE_BY_FORCE -> leave(node, random, true);
+      case CANCEL_LEAVE -> cancelLeave(node, random);
       case REMOVE -> remove(node, random);
       case EXPEL -> expel(node, random);
       case SET_PLAN -> setPlan(node, cluster.layout().planOf(action));
@@ -111,6 +118,7 @@ final class Operator {
           () -> node.id + " is asked to leave, through " + asked.id + (force ? ", by force" : ""));
       SimulatedProcess process = asked.process();
       asked.register().change(ring -> DeparturePlan.leaving(ring, node.id, force));
+      leaves.merge(node.id, entryOf(node, asked).version(), Math::max);
       if (!force) {
         cluster
             .timeline()
@@ -126,6 +134,32 @@ final class Operator {
                 });
       }
     }
+  }
+
+  /** Forwards the request to the leaving node with a delay, so that it can cross other changes. */
+  private void cancelLeave(SimulatedNode node, SplittableRandom random) {
+    SimulatedNode asked = anyNodeExcept(null, random);
+    if (asked == null || !asked.register().ring().isLeaving(node.id)) {
+      return;
+    }
+    int version = entryOf(node, asked).version();
+    cluster
+        .timeline()
+        .after(
+            random.nextLong(300) * MILLI,
+            () -> {
+              if (node.isUp() && !node.isFrozen() && cluster.isReachable(asked, node)) {
+                node.register().change(new RingChange.CancelLeaving(node.id, version)::applyTo);
+                if (entryOf(node, node).isPresent()) {
+                  cluster.log(() -> node.id + " cancels its leave, through " + asked.id);
+                  cancellations.merge(node.id, version + 1, Math::max);
+                }
+              }
+            });
+  }
+
+  private static RingEntry entryOf(SimulatedNode node, SimulatedNode observer) {
+    return observer.register().ring().entryOf(node.id).orElseThrow();
   }
 
   /** Returns a random running member other than {@code one}, or null if there is none. */
@@ -255,6 +289,9 @@ final class Operator {
     Ring ring = cluster.ring();
     for (SimulatedNode node : cluster.nodes()) {
       boolean member = ring.members().containsKey(node.id);
+      if (!member && cancellations.getOrDefault(node.id, 0) > leaves.getOrDefault(node.id, 0)) {
+        return node.id + " has left although its last leave was cancelled";
+      }
       if (member == node.isAbsent()) {
         return node.id + (member ? " is still a member" : " is not a member yet");
       }

@@ -138,6 +138,8 @@ record Plan(
     LEAVE(0),
     /** A member leaves even if too few members remain. */
     LEAVE_BY_FORCE(0),
+    /** An operator cancels the leave of a member. */
+    CANCEL_LEAVE(0),
     /** A member fails permanently, and an operator removes it. */
     REMOVE(0),
     /** An operator forcibly removes a member that may still be running. */

@@ -169,6 +169,10 @@ enum Scenario {
   REFILL(BasicScenarios::refill),
   /** Disk corruption destroys rows in several replicas of one range. */
   DAMAGED_REPLICAS(BasicScenarios::damagedReplicas),
+  /** A node's leave is started and cancelled in a loop, while ranges move and nodes fail. */
+  CANCELLED_LEAVES(DepartureScenarios::cancelledInALoop),
+  /** Two concurrent leaves are cancelled halfway, and then a third node leaves. */
+  TWO_CANCELLED_LEAVES(DepartureScenarios::twoCancelled),
   /** The number of replicas goes up and down between 1 and 9, during random faults. */
   CHANGING_REPLICAS(ReplicationScenarios::changingReplicas),
   /** Regions are added, resized, reordered and dropped, during random faults. */

@@ -1,7 +1,10 @@
 package aitta.simulation;
 
 import aitta.core.ring.DeparturePlan;
+import aitta.core.ring.RingEntry;
 import aitta.server.cluster.handoff.Decommission;
+import aitta.server.cluster.membership.RingChange;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /** Decommissions a leaving node with the steps of {@link Decommission}, without an actor system. */
@@ -14,6 +17,7 @@ final class SimulatedDecommission {
   private final RingRegister register;
   private final BooleanSupplier isEmptied;
   private int emptyChecks;
+  private RingEntry checked;
 
   SimulatedDecommission(
       SimulatedNode node,
@@ -33,15 +37,17 @@ final class SimulatedDecommission {
             && Decommission.canNotifyRemainingMember(
                 register.ring(), node.id, node::believesReachable)
             && isEmptied.getAsBoolean();
-    emptyChecks = empty ? emptyChecks + 1 : 0;
+    RingEntry entry = register.ring().entryOf(node.id).orElse(null);
+    int earlier = Objects.equals(entry, checked) ? emptyChecks : 0;
+    checked = entry;
+    emptyChecks = empty ? earlier + 1 : 0;
     if (emptyChecks >= REQUIRED_EMPTY_CHECKS) {
       if (!cluster.bug().leavesBeforeRingSpreads()
           && !register.broadcastAndConfirm(node::believesReachable)) {
         emptyChecks = 0;
         return;
       }
-      register.change(
-          ring -> DeparturePlan.canShutDown(ring, node.id) ? ring.withoutMember(node.id) : ring);
+      register.change(new RingChange.FinishLeaving(entry)::applyTo);
       if (register.ring().isRemoved(node.id)) {
         cluster.log(() -> node.id + " has left");
         if (cluster.bug().sendsFinalRing()) {

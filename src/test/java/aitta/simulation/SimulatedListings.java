@@ -174,7 +174,10 @@ final class SimulatedListings {
             0,
             0,
             List.of(),
-            0);
+            0,
+            0,
+            0,
+            Map.of());
     for (NodeId other : node.view().peers().keySet()) {
       if (node.view().isReachable(other)) {
         shared.peers().ask(other, report, 0);

@@ -8,12 +8,15 @@ import aitta.api.MovePlan;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.option.WaitOptions;
+import aitta.cli.output.Amounts;
 import aitta.cli.output.ProgressBar;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,10 +28,12 @@ import picocli.CommandLine.Parameters;
  */
 abstract class DepartureSubcommand extends ClientSubcommand {
   @Parameters(paramLabel = "NODE", description = "Id of the node, as shown by 'aitta status'.")
-  private String node;
+  String node;
 
-  @Option(names = "--dry-run", description = "Only show which ranges would move.")
-  private boolean dryRun;
+  @Option(
+      names = "--dry-run",
+      description = "Only show what would move, and what each node would hold.")
+  boolean dryRun;
 
   @Mixin private WaitOptions waiting;
   @Mixin private ProgressOptions progress;
@@ -36,6 +41,9 @@ abstract class DepartureSubcommand extends ClientSubcommand {
   private int totalRanges;
   private int remainingRanges;
   private List<HeldUpBy> heldUpBy = List.of();
+  // The nodes that have reported the leave. Any other node may not have heard of it yet.
+  private final Set<String> informed = new HashSet<>();
+  private boolean isCancelled;
 
   abstract MovePlan plan(AittaClient client, String node);
 
@@ -49,34 +57,52 @@ abstract class DepartureSubcommand extends ClientSubcommand {
   }
 
   @Override
-  protected final int run(AittaClient client) throws InterruptedException {
+  protected int run(AittaClient client) throws InterruptedException {
+    MovePlan plan = plan(client, node);
     if (dryRun) {
-      MovePlan plan = plan(client, node);
       List<List<String>> rows =
           plan.moves().stream().map(move -> row(move.range(), move.from(), move.to())).toList();
       printTable(List.of("RANGE", "FROM", "TO"), rows, plan);
+      printResult(plan);
       return ExitCodes.OK;
     }
     if (!waiting.isWanted()) {
       begin(client, node);
+      printResult(plan);
       return ExitCodes.OK;
     }
     ProgressBar bar = progress.bar(console(), spec.name() + " " + node, "ranges");
     isGone(client); // This call records the initial number of ranges for the progress bar.
     begin(client, node);
+    printResult(plan);
     boolean gone =
         waiting.until(
             () -> {
               boolean isGone = isGone(client);
               bar.heldUpBy(heldUpBy);
               bar.update(totalRanges - remainingRanges, totalRanges - remainingRanges, totalRanges);
-              return isGone;
+              return isGone || isCancelled;
             });
+    if (isCancelled) {
+      bar.endLine();
+      printNotice("Another request has cancelled the leave.");
+      return ExitCodes.FAILED;
+    }
     bar.end(gone ? totalRanges : totalRanges - remainingRanges, gone);
     if (!gone) {
       HeldUpBy.advice(heldUpBy).ifPresent(this::printNotice);
     }
     return gone ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+  }
+
+  final void printResult(MovePlan plan) {
+    if (isForPeople() && !plan.nodes().isEmpty()) {
+      printf(
+          "%nThe expected result, after copying about %s:%n%n", Amounts.bytes(plan.bytesToCopy()));
+      printTable(ReplicasCommand.columns(plan.nodes(), true).report(plan));
+      console().out().flush();
+    }
+    plan.warnings().forEach(warning -> printNotice("Warning: " + warning));
   }
 
   private boolean isGone(AittaClient client) {
@@ -92,6 +118,13 @@ abstract class DepartureSubcommand extends ClientSubcommand {
     remainingRanges = found.map(ClusterReport.Node::rangesOwned).orElse(0);
     totalRanges = Math.max(totalRanges, remainingRanges);
     heldUpBy = report.heldUpBy();
+    ClusterReport.Status status = found.map(ClusterReport.Node::status).orElse(null);
+    if (status == ClusterReport.Status.LEAVING) {
+      informed.add(report.node());
+    }
+    isCancelled =
+        informed.contains(report.node())
+            && (status == ClusterReport.Status.UP || status == ClusterReport.Status.JOINING);
     return found.isEmpty();
   }
 }

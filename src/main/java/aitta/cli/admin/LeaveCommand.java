@@ -1,6 +1,7 @@
 package aitta.cli.admin;
 
 import aitta.api.MovePlan;
+import aitta.cli.option.ExitCodes;
 import aitta.client.AittaClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -17,8 +18,25 @@ import picocli.CommandLine.Option;
 public final class LeaveCommand extends DepartureSubcommand {
   @Option(
       names = "--force",
-      description = "Proceed even if fewer nodes than replicas would remain.")
+      description =
+          "Proceed even if fewer nodes than replicas would remain, or they lack the disk space.")
   private boolean force;
+
+  @Option(
+      names = "--cancel",
+      description = "Cancel the node's leave. Its ranges return in the background.")
+  private boolean cancel;
+
+  @Override
+  protected int run(AittaClient client) throws InterruptedException {
+    if (!cancel) {
+      return super.run(client);
+    } else if (force || dryRun) {
+      throw usageError("--cancel cannot be combined with --force or --dry-run");
+    }
+    printResult(client.cluster().cancelLeave(node));
+    return ExitCodes.OK;
+  }
 
   @Override
   MovePlan plan(AittaClient client, String node) {

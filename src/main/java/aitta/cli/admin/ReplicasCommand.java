@@ -11,6 +11,7 @@ import aitta.cli.output.ProgressBar;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -129,21 +130,32 @@ public final class ReplicasCommand extends ClientSubcommand {
     if (forPeople) {
       printf("%s %s: %s%n%n", dryRun ? "Proposed plan" : "Plan", latest().plan(), summary());
     }
-    printTable(
-        new Columns<>(latest().nodes())
-            .add("NODE", node -> node.id())
-            .add("ZONE", node -> node.zone())
-            .add("REGION", node -> node.region())
-            .add("RANGES", node -> node.rangesOwned())
-            .add("RECEIVES", node -> node.rangesToReceive())
-            .add("DROPS", node -> node.rangesToDrop())
-            .add("PLANNED", node -> node.rangesPlanned())
-            .add("SIZE", node -> StatusCommand.size(node.bytes(), forPeople))
-            .add("PLANNED-SIZE", node -> StatusCommand.size(node.bytesPlanned(), forPeople))
-            .report(latest()));
+    printTable(columns(latest().nodes(), forPeople).report(latest()));
     if (forPeople) {
       latest().heldUpBy().forEach(node -> printf("%n%s%n", node.describeMoves()));
     }
+  }
+
+  /** Returns the table of what each node holds now and after a change of the ring. */
+  static Columns<ReplicationReport.Node> columns(
+      List<ReplicationReport.Node> nodes, boolean forPeople) {
+    return new Columns<>(nodes)
+        .add("NODE", node -> node.id())
+        .add("ZONE", node -> node.zone())
+        .add("REGION", node -> node.region())
+        .add("RANGES", node -> node.rangesOwned())
+        .add("RECEIVES", node -> node.rangesToReceive())
+        .add("DROPS", node -> node.rangesToDrop())
+        .add("PLANNED", node -> node.rangesPlanned())
+        .add("SIZE", node -> StatusCommand.size(node.bytes(), forPeople))
+        .add("PLANNED-SIZE", node -> StatusCommand.size(node.bytesPlanned(), forPeople))
+        .add("PLANNED-SHARE", node -> share(node.sharePlanned(), forPeople))
+        .add("PLANNED-USED", node -> StatusCommand.size(node.usedBytesPlanned(), forPeople))
+        .add("CAPACITY", node -> StatusCommand.size(node.capacityBytes(), forPeople));
+  }
+
+  private static @Nullable Object share(@Nullable Double share, boolean forPeople) {
+    return share != null && forPeople ? Math.round(100 * share) + "%" : share;
   }
 
   private String summary() {

@@ -495,6 +495,19 @@ public final class Ring {
         : with(old.next(then.member(), then.state()));
   }
 
+  /**
+   * Returns a ring in which {@code node} stays, unless it has been removed or its entry is newer
+   * than {@code version}. This ring need not have received the leave yet.
+   *
+   * @param version the version of the entry that records the leave
+   */
+  public Ring withLeaveCancelled(NodeId node, int version) {
+    RingEntry old = entries.get(node);
+    return old == null || old.isRemoved() || old.version() > version
+        ? this
+        : with(new RingEntry(old.member(), version + 1, State.PRESENT));
+  }
+
   /** Returns a ring in which {@code node} is marked as removed. Replica sets stay unchanged. */
   public Ring withoutMember(NodeId node) {
     RingEntry old = entries.get(node);

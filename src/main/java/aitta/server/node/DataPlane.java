@@ -4,6 +4,7 @@ import static aitta.server.support.concurrent.Supervision.every;
 
 import aitta.api.Alert;
 import aitta.api.MetricsReport;
+import aitta.core.ring.RingMember;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.handoff.Decommission;
 import aitta.server.cluster.membership.Membership;
@@ -189,6 +190,12 @@ public final class DataPlane implements Part {
     alerts.addAll(credentials.alerts(self, Instant.now()));
     alerts.addAll(actors.scrubber().alerts());
     clock.alert(self).ifPresent(alerts::add);
+    String zone = settings.node().zone();
+    RingMember wanted = new RingMember(settings.node().id(), zone, settings.node().weight());
+    if (context.view().get().knownRing().wouldLeaveRegion(wanted)) {
+      String text = "Node %s ignores its zone %s, which is outside its region. Correct AITTA_ZONE.";
+      alerts.add(Alert.warning("zone-ignored", self, text.formatted(self, zone)));
+    }
     actors.report(context.view().get(), alerts);
   }
 

@@ -51,6 +51,7 @@ import aitta.server.store.activity.Activity;
 import aitta.server.store.activity.ActivityReports;
 import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.ConsistencyChange;
+import aitta.server.store.admin.MemberAdmin;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.store.admin.RepairReports;
 import aitta.server.store.admin.ReplicaReports;
@@ -232,7 +233,10 @@ final class DataWiring {
       Activity activity, Scrubber scrubber, IntFunction<MetricsReport> metrics) {
     Peers peers = shared.peers();
     Owners owners = shared.owners();
+    MemberAdmin members = new MemberAdmin(node.view(), reports, node.keeper(), control, system);
+    control.on(MemberAdmin.CANCEL_TOPIC, members::cancelOwnLeave);
     return new ClusterAdministration.Services(
+        members,
         wiring.routes(),
         reports,
         new RepairReports(
@@ -478,6 +482,12 @@ final class DataWiring {
     BucketSize strong = logSizes.measure(logs.running().keySet());
     RangeStatistics held =
         statistics.total().plus(new RangeStatistics(strong.keys(), strong.bytes()));
+    Map<Integer, Long> rangeBytes = logSizes.bytesByRange();
+    for (int range : local.router().replicas().keySet()) {
+      statistics
+          .of(range)
+          .ifPresent(one -> rangeBytes.merge(range, one.statistics().bytes(), Long::sum));
+    }
     return new NodeReport(
         0,
         held.keys(),
@@ -497,7 +507,10 @@ final class DataWiring {
         storage.usedBytes(JournalMonitor.get(system)),
         storage.disk().usableBytes(),
         alerts,
-        scrubber().completedMillis());
+        scrubber().completedMillis(),
+        storage.stateBytes(),
+        settings.storage().diskReserveBytes(),
+        rangeBytes);
   }
 
   /** Returns the size of the live values in each table that is in use. */

@@ -196,6 +196,16 @@ final class NodeStorage implements EngineDisk {
     }
   }
 
+  /** Returns the size of RocksDB's files and unflushed rows, or 0 if it is unknown. */
+  long stateBytes() {
+    try {
+      StateStatistics state = store().statistics();
+      return state.tableBytes() + state.blobBytes() + state.memtableBytes();
+    } catch (StorageException e) {
+      return 0;
+    }
+  }
+
   DroppedTables dropped() {
     return dropped;
   }

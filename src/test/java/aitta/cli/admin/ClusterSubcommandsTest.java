@@ -3,7 +3,9 @@ package aitta.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.ClusterReport;
+import aitta.api.MovePlan;
 import aitta.api.RepairReport;
+import aitta.api.ReplicationReport;
 import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.cli.output.Console;
@@ -257,6 +259,7 @@ class ClusterSubcommandsTest {
     assertThat(aitta.run("leave n1 --no-wait --force")).isZero();
     assertThat(cluster.requests("POST"))
         .extracting(RecordedRequest::target)
+        .filteredOn(target -> !target.contains("dry-run"))
         .containsExactlyInAnyOrder(
             "/v1/cluster/nodes/n2/leave",
             "/v1/cluster/nodes/n3/remove?force=true",
@@ -418,5 +421,39 @@ class ClusterSubcommandsTest {
                 : null);
     assertThat(aitta.run("leave n2 --wait 1ms")).isEqualTo(6);
     assertThat(aitta.err()).contains("The progress is unknown");
+  }
+
+  @Test
+  void departuresAndCancellationsShowTheExpectedResult() {
+    ReplicationReport.Node node =
+        new ReplicationReport.Node("n1", "z", "*", 8, 4, 0, 12, 0, 0, 0.75, 1024L, 3072L, 2048L);
+    String plan = Json.text(new MovePlan(List.of(), List.of(node), 4096, List.of("Too small.")));
+    cluster.intercept(
+        request ->
+            request.method().equals("POST")
+                ? ScriptedResponse.json(request.target().contains("dry-run") ? 200 : 202, plan)
+                : null);
+    for (String line : List.of("leave n2 --dry-run", "remove n2 --no-wait", "leave n2 --cancel")) {
+      assertThat(aitta.run(line)).as(aitta.err()).isZero();
+      assertThat(aitta.out()).contains("4.0 KiB").containsPattern("75% +3.0 KiB +2.0 KiB");
+      assertThat(aitta.err()).contains("Warning: Too small.");
+    }
+    assertThat(aitta.run("leave n2 --cancel --dry-run")).isEqualTo(2);
+    assertThat(cluster.requests("POST /v1/cluster/nodes/n2/cancel-leave")).hasSize(1);
+  }
+
+  @Test
+  void leaveStopsWaitingWhenItIsCancelled() {
+    AtomicInteger polls = new AtomicInteger();
+    String report =
+        "{\"node\":\"n1\",\"nodes\":[{\"id\":\"n2\",\"status\":\"%s\",\"hintsFor\":{}}],\"transfers\":[],\"heldUpBy\":[]}";
+    cluster.intercept(
+        request ->
+            request.line().equals("GET /v1/cluster")
+                ? ScriptedResponse.json(
+                    200, report.formatted(polls.incrementAndGet() < 5 ? "leaving" : "up"))
+                : null);
+    assertThat(aitta.run("leave n2 --wait 1m")).isEqualTo(1);
+    assertThat(aitta.err()).contains("cancelled").doesNotContain("done");
   }
 }

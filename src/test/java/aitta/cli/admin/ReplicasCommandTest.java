@@ -28,7 +28,9 @@ class ReplicasCommandTest {
         5,
         version,
         List.of(),
-        List.of(new ReplicationReport.Node("n1", "eu-1", "eu", 16 - left, left, 0, 16, 0, 4096)),
+        List.of(
+            new ReplicationReport.Node(
+                "n1", "eu-1", "eu", 16 - left, left, 0, 16, 0, 4096, 1.0, 1024L, 3072L, 8192L)),
         16,
         left,
         2048,

@@ -3,6 +3,7 @@ package aitta.server.cluster.handoff;
 import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.Ring;
+import aitta.core.ring.RingEntry;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.Membership;
@@ -54,6 +55,7 @@ public final class Decommission {
   private volatile boolean departing;
   private volatile boolean hasStartedDeparture;
   private boolean warnedAboutDelay;
+  private @Nullable RingEntry checked; // the leave for which emptyChecks counts
 
   /**
    * Creates the decommissioning task of this node.
@@ -88,12 +90,15 @@ public final class Decommission {
       emptyChecks = 0;
       return;
     }
-    emptyChecks = emptied.getAsBoolean() ? emptyChecks + 1 : 0;
+    RingEntry entry = ring.entryOf(view.self()).orElseThrow();
+    int earlier = entry.equals(checked) ? emptyChecks : 0;
+    checked = entry;
+    emptyChecks = emptied.getAsBoolean() ? earlier + 1 : 0;
     if (emptyChecks >= REQUIRED_EMPTY_CHECKS) {
       emptyChecks = 0;
       departing = true;
       hasStartedDeparture = true;
-      spreadRing(view.self());
+      spreadRing(entry);
     }
   }
 
@@ -102,7 +107,7 @@ public final class Decommission {
    * replica sets. All reachable nodes must acknowledge the ring, because a node that stays silent
    * may have crashed before storing it. Unreachable nodes get the ring from the other nodes later.
    */
-  private void spreadRing(NodeId self) {
+  private void spreadRing(RingEntry self) {
     AskPattern.<RingKeeper.Command, RingKeeper.SpreadResult>ask(
             context.keeper(), RingKeeper.Spread::new, SPREAD_TIMEOUT, system.scheduler())
         .whenComplete(
@@ -157,19 +162,20 @@ public final class Decommission {
     return DeparturePlan.canShutDown(ring, self) || ring.isRemoved(self);
   }
 
-  private void leaveRing(NodeId self) {
+  private void leaveRing(RingEntry self) {
     LOG.info("All data is handed off; leaving the ring");
     AskPattern.<RingKeeper.Command, RingKeeper.ChangeResult>ask(
             context.keeper(),
             replyTo -> new RingKeeper.Change(new RingChange.FinishLeaving(self), replyTo),
             RING_CHANGE_TIMEOUT,
             system.scheduler())
-        .whenComplete((kept, failure) -> onKept(self, kept, failure));
+        .whenComplete((kept, failure) -> onKept(self.id(), kept, failure));
   }
 
   private void onKept(NodeId self, RingKeeper.ChangeResult kept, @Nullable Throwable failure) {
     if (failure != null || !kept.ring().isRemoved(self)) {
-      LOG.warn("Cannot leave yet: {}", failure != null ? failure : kept.problem());
+      String problem = failure != null ? failure.toString() : kept.problem();
+      LOG.warn("Cannot leave yet: {}", problem.isEmpty() ? "the ring has changed" : problem);
       departing = false;
       return;
     }

@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Ring;
+import aitta.core.ring.RingEntry;
 import aitta.core.ring.RingMember;
 import java.util.Set;
 
@@ -14,6 +15,14 @@ import java.util.Set;
 public sealed interface RingChange {
   /** Returns the changed ring, or the same ring if the change is not allowed or not needed. */
   Ring applyTo(Ring ring);
+
+  /** Changes nothing, for a sender that needs the latest ring. */
+  record Refresh() implements RingChange {
+    @Override
+    public Ring applyTo(Ring ring) {
+      return ring;
+    }
+  }
 
   /** Updates the zone and weight of a member. */
   record UpdateMember(RingMember member) implements RingChange {
@@ -41,11 +50,29 @@ public sealed interface RingChange {
     }
   }
 
-  /** Removes a leaving member that has handed off all of its ranges. */
-  record FinishLeaving(NodeId node) implements RingChange {
+  /**
+   * Cancels the leave that an entry of this version records. The leaving node must apply this
+   * change first, so that its keeper decides between this change and {@link FinishLeaving}.
+   */
+  record CancelLeaving(NodeId node, int version) implements RingChange {
     @Override
     public Ring applyTo(Ring ring) {
-      return DeparturePlan.canShutDown(ring, node) ? ring.withoutMember(node) : ring;
+      return ring.withLeaveCancelled(node, version);
+    }
+  }
+
+  /**
+   * Removes a leaving member that has handed off all of its ranges.
+   *
+   * @param drained the entry under which the node was found empty. The node may have accepted new
+   *     data if that leave has been cancelled, even if another leave has begun.
+   */
+  record FinishLeaving(RingEntry drained) implements RingChange {
+    @Override
+    public Ring applyTo(Ring ring) {
+      return ring.entries().contains(drained) && DeparturePlan.canShutDown(ring, drained.id())
+          ? ring.withoutMember(drained.id())
+          : ring;
     }
   }
 

@@ -293,8 +293,8 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     Ring before = state.ring();
     Ring changed = message.change().applyTo(before);
     if (changed.equals(before)) {
-      message.replyTo().tell(new ChangeResult(before, before, ""));
-      return this;
+      // The replicator reports updates with a delay, and one of them may have undone this change.
+      return onChangePublished(new ChangePublished(before, message.replyTo()));
     }
     try {
       directory.keepRing(changed);

@@ -281,6 +281,9 @@ final class ApiRoutes extends ApiDirectives {
             "ok-to-stop",
             () -> getOrHead(() -> withToken(CLUSTER, call -> members.okToStop(call, id)))),
         path("leave", () -> post(() -> asAdmin(withoutBody(call -> members.leave(call, id))))),
+        path(
+            "cancel-leave",
+            () -> post(() -> asAdmin(withoutBody(call -> members.cancelLeave(call, id))))),
         path("remove", () -> post(() -> asAdmin(withoutBody(call -> members.remove(call, id))))));
   }
 

@@ -76,6 +76,9 @@ public interface Administration {
    */
   CompletionStage<NodeReply<MemberOutcome>> leave(String node, boolean force, boolean dryRun);
 
+  /** Makes a leaving node stay, unless it has finished. The node id is unvalidated. */
+  CompletionStage<NodeReply<MemberOutcome>> cancelLeave(String node);
+
   /**
    * Permanently removes a dead node from the cluster.
    *

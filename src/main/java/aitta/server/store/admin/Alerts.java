@@ -59,6 +59,7 @@ final class Alerts {
           "Strict quorums and strong buckets fail in %d of %d ranges, which have no reachable majority of owners.";
       all.add(critical("no-majority", "", text.formatted(failing, view.knownRing().ranges())));
     }
+    all.addAll(new Forecast(view, reports, view.knownRing()).alerts());
     heldUpBy.forEach(one -> all.add(warning("handoff-blocked", one.node(), one.describeMoves())));
     return all.stream().distinct().sorted(Comparator.comparing(Alert::severity)).toList();
   }

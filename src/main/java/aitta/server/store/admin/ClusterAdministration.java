@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterAdministration implements Administration {
   /** The components that exist only once the node has joined a ring. */
   public record Services(
+      MemberAdmin members,
       Route.Routes routes,
       NodeReports reports,
       RepairReports repairs,
@@ -56,7 +57,7 @@ public final class ClusterAdministration implements Administration {
   private final NodeContext node;
   private final Supplier<Services> services;
   private final IntFunction<MetricsReport> ownMetrics;
-  private final MemberAdmin members;
+
   private final ActorSystem<?> system;
   private final Map<String, String> startScripts;
 
@@ -74,7 +75,6 @@ public final class ClusterAdministration implements Administration {
     this.node = node;
     this.services = services;
     this.ownMetrics = ownMetrics;
-    this.members = new MemberAdmin(node.view(), node.keeper(), system, node.timeFactor());
     this.system = system;
     this.startScripts = StartScripts.nextTo(node.settings().node().dataDir());
   }
@@ -86,7 +86,8 @@ public final class ClusterAdministration implements Administration {
 
   @Override
   public CompletionStage<NodeReply<ClusterReport.Upgrade>> finalizeUpgrade() {
-    return whenReady(() -> members.finalizeUpgrade(Reports.upgrade(node.view().get())));
+    return whenReady(
+        () -> services.get().members().finalizeUpgrade(Reports.upgrade(node.view().get())));
   }
 
   @Override
@@ -144,13 +145,18 @@ public final class ClusterAdministration implements Administration {
 
   @Override
   public CompletionStage<NodeReply<MemberOutcome>> leave(String id, boolean force, boolean dryRun) {
-    return whenReady(() -> members.leave(id, force, dryRun));
+    return whenReady(() -> services.get().members().leave(id, force, dryRun));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MemberOutcome>> cancelLeave(String id) {
+    return whenReady(() -> services.get().members().cancelLeave(id));
   }
 
   @Override
   public CompletionStage<NodeReply<MemberOutcome>> remove(
       String id, boolean force, boolean dryRun) {
-    return whenReady(() -> members.remove(id, force, dryRun));
+    return whenReady(() -> services.get().members().remove(id, force, dryRun));
   }
 
   @Override
@@ -167,7 +173,7 @@ public final class ClusterAdministration implements Administration {
     return new ReplicationAdmin(
         view,
         services.get().reports(),
-        change -> members.change(change).thenApply(RingKeeper.ChangeResult::ring));
+        change -> services.get().members().change(change).thenApply(RingKeeper.ChangeResult::ring));
   }
 
   @Override

@@ -2,17 +2,20 @@ package aitta.server.store.admin;
 
 import aitta.api.ClusterReport;
 import aitta.api.MovePlan;
+import aitta.api.text.Json;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.Moves;
 import aitta.core.ring.Ring;
+import aitta.core.ring.RingEntry;
+import aitta.server.cluster.control.ControlRequests;
 import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
-import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -26,14 +29,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes an operator's request to decommission or remove a node, or to finalize an upgrade. Any
- * node can execute these requests.
+ * Executes an operator's request to decommission or remove a node, to cancel a leave, or to
+ * finalize an upgrade. Any node can execute these requests.
  */
 public record MemberAdmin(
     Supplier<ClusterView> views,
+    NodeReports reports,
     ActorRef<RingKeeper.Command> keeper,
-    ActorSystem<?> system,
-    TimeFactor timeFactor) {
+    ControlRequests control,
+    ActorSystem<?> system) {
+  /** The topic of {@link #cancelOwnLeave}. */
+  public static final String CANCEL_TOPIC = "cancel-leave";
+
+  private static final int CANCEL_TIMEOUT_MILLIS = 5_000;
   private static final Logger LOG = LoggerFactory.getLogger(MemberAdmin.class);
   private static final Duration RING_CHANGE_TIMEOUT = Duration.ofSeconds(15);
 
@@ -42,17 +50,29 @@ public record MemberAdmin(
       return unknown(id);
     }
     NodeId node = new NodeId(id);
-    DeparturePlan.Verdict verdict = DeparturePlan.evaluateLeave(ring(), node, force);
-    if (dryRun || !(verdict instanceof DeparturePlan.Granted)) {
-      return CompletableFuture.completedFuture(outcomeOf(verdict, id));
+    ClusterView view = views.get();
+    DeparturePlan.Verdict verdict = DeparturePlan.evaluateLeave(view.knownRing(), node, force);
+    if (!(verdict instanceof DeparturePlan.Granted granted)) {
+      return CompletableFuture.completedFuture(refusal(verdict, id));
+    }
+    Forecast forecast =
+        new Forecast(view, reports, DeparturePlan.leaving(view.knownRing(), node, force));
+    MovePlan plan = plan(granted.moves(), forecast);
+    if (dryRun) {
+      return CompletableFuture.completedFuture(new MemberOutcome.Planned(plan));
+    }
+    Optional<String> shortage = force ? Optional.empty() : forecast.refusal();
+    if (shortage.isPresent()) {
+      return conflict(shortage.get() + " To start the leave anyway, repeat this with force=true");
     }
     LOG.info("Node {} was asked to leave the ring", id);
     return depart(
         node,
         force,
+        plan,
         new RingChange.StartLeaving(node, force),
         ring -> ring.isLeaving(node) || ring.isRemoved(node),
-        () -> outcomeOf(DeparturePlan.evaluateLeave(ring(), node, force), id));
+        () -> refusal(DeparturePlan.evaluateLeave(ring(), node, force), id));
   }
 
   public CompletionStage<MemberOutcome> remove(String id, boolean force, boolean dryRun) {
@@ -62,20 +82,87 @@ public record MemberAdmin(
     NodeId node = new NodeId(id);
     ClusterView view = views.get();
     Predicate<NodeId> reachable = view::isReachable;
-    DeparturePlan.Verdict verdict = DeparturePlan.evaluateRemoval(ring(), node, reachable, force);
-    if (dryRun || !(verdict instanceof DeparturePlan.Granted)) {
-      return CompletableFuture.completedFuture(outcomeOf(verdict, id));
+    DeparturePlan.Verdict verdict =
+        DeparturePlan.evaluateRemoval(view.knownRing(), node, reachable, force);
+    if (!(verdict instanceof DeparturePlan.Granted granted)) {
+      return CompletableFuture.completedFuture(refusal(verdict, id));
+    }
+    // A lack of space is only a warning, because a dead node blocks its ranges until it is removed.
+    MovePlan plan =
+        plan(granted.moves(), new Forecast(view, reports, view.knownRing().withoutMember(node)));
+    if (dryRun) {
+      return CompletableFuture.completedFuture(new MemberOutcome.Planned(plan));
     }
     LOG.warn("Permanently removing node {} from the ring{}", id, force ? " (forced)" : "");
     return depart(
         node,
         force,
+        plan,
         new RingChange.Remove(
             node,
             force,
             view.peers().keySet().stream().filter(reachable).collect(Collectors.toSet())),
         ring -> ring.isRemoved(node),
-        () -> outcomeOf(DeparturePlan.evaluateRemoval(ring(), node, reachable, force), id));
+        () -> refusal(DeparturePlan.evaluateRemoval(ring(), node, reachable, force), id));
+  }
+
+  /** Asks a leaving node to stay. Only that node knows for certain that it has not finished. */
+  public CompletionStage<MemberOutcome> cancelLeave(String id) {
+    if (!NodeId.isLegal(id)) {
+      return unknown(id);
+    } else if (!views.get().level().includes(FeatureLevel.FOURTH)) {
+      // A cancellation could outrank a concurrent removal by a node of release 2.0.0.
+      return conflict(
+          "a leave can be cancelled only after the upgrade; run `aitta finalize` first");
+    }
+    return change(new RingChange.Refresh())
+        .thenCompose(
+            kept ->
+                kept.ring()
+                    .entryOf(new NodeId(id))
+                    .map(entry -> cancel(entry, kept.ring()))
+                    .orElseGet(() -> unknown(id)));
+  }
+
+  private CompletionStage<MemberOutcome> cancel(RingEntry leave, Ring before) {
+    NodeId node = leave.id();
+    if (!leave.isLeaving()) {
+      return conflict(
+          "node " + node + (leave.isRemoved() ? " has already left" : " is not leaving"));
+    }
+    String unconfirmed =
+        "node "
+            + node
+            + " has not confirmed that it stays. If `aitta status` still lists it, make sure that it is running and try again";
+    return control
+        .ask(node, CANCEL_TOPIC, Json.text(leave.version()), CANCEL_TIMEOUT_MILLIS)
+        .thenCompose(
+            stays ->
+                !Boolean.parseBoolean(stays)
+                    ? conflict(unconfirmed)
+                    : change(new RingChange.CancelLeaving(node, leave.version()))
+                        .thenApply(
+                            kept ->
+                                isStaying(kept.ring(), node)
+                                    ? started(before, kept.ring())
+                                    : new MemberOutcome.Conflict(unconfirmed)));
+  }
+
+  private MemberOutcome started(Ring before, Ring after) {
+    return new MemberOutcome.Started(
+        plan(Moves.between(before, after), new Forecast(views.get(), reports, after)));
+  }
+
+  /** Cancels this node's leave with the given entry version, and returns whether the node stays. */
+  public CompletionStage<String> cancelOwnLeave(String version) {
+    NodeId self = views.get().self();
+    LOG.info("This node was asked to cancel its leave");
+    return change(new RingChange.CancelLeaving(self, Json.parse(version, Integer.class)))
+        .thenApply(kept -> Json.text(isStaying(kept.ring(), self)));
+  }
+
+  private static boolean isStaying(Ring ring, NodeId node) {
+    return ring.entryOf(node).filter(RingEntry::isPresent).isPresent();
   }
 
   private Ring ring() {
@@ -92,6 +179,7 @@ public record MemberAdmin(
   private CompletionStage<MemberOutcome> depart(
       NodeId node,
       boolean force,
+      MovePlan plan,
       RingChange change,
       Predicate<Ring> done,
       Supplier<MemberOutcome> otherwise) {
@@ -99,12 +187,12 @@ public record MemberAdmin(
         .thenCompose(
             kept -> {
               if (!done.test(kept.ring())) {
-                return CompletableFuture.completedFuture(refusal(otherwise.get()));
+                return CompletableFuture.completedFuture(otherwise.get());
               }
               return force
                       || DeparturePlan.revertIfNoLongerAllowed(kept.ring(), kept.before(), node)
                           == kept.ring()
-                  ? CompletableFuture.completedFuture(MemberOutcome.Started.INSTANCE)
+                  ? CompletableFuture.completedFuture(new MemberOutcome.Started(plan))
                   : revert(kept.before(), node);
             });
   }
@@ -152,29 +240,35 @@ public record MemberAdmin(
   }
 
   private <T> CompletionStage<T> ask(Function<ActorRef<T>, RingKeeper.Command> command) {
-    Duration timeout = timeFactor.dilate(RING_CHANGE_TIMEOUT);
+    Duration timeout = control.timeFactor().dilate(RING_CHANGE_TIMEOUT);
     return AskPattern.ask(keeper, command::apply, timeout, system.scheduler());
   }
 
-  private static MemberOutcome refusal(MemberOutcome now) {
-    return now instanceof MemberOutcome.Planned
-        ? new MemberOutcome.Conflict(
-            "the cluster membership changed while this request was running; try again")
-        : now;
-  }
-
   private static CompletionStage<MemberOutcome> unknown(String id) {
-    return CompletableFuture.completedFuture(outcomeOf(DeparturePlan.Unknown.INSTANCE, id));
+    return CompletableFuture.completedFuture(refusal(DeparturePlan.Unknown.INSTANCE, id));
   }
 
-  private static MemberOutcome outcomeOf(DeparturePlan.Verdict verdict, String id) {
+  private static CompletionStage<MemberOutcome> conflict(String detail) {
+    return CompletableFuture.completedFuture(new MemberOutcome.Conflict(detail));
+  }
+
+  /** Explains why a change has not been applied, given the latest verdict on it. */
+  private static MemberOutcome refusal(DeparturePlan.Verdict verdict, String id) {
     if (verdict instanceof DeparturePlan.Refused refused) {
       return new MemberOutcome.Conflict(refused.reason());
-    } else if (verdict instanceof DeparturePlan.Granted granted) {
-      return new MemberOutcome.Planned(
-          new MovePlan(granted.moves().stream().map(MemberAdmin::move).toList()));
     }
-    return new MemberOutcome.Unknown("no node of the ring has the id '" + id + "'");
+    return verdict instanceof DeparturePlan.Granted
+        ? new MemberOutcome.Conflict(
+            "the cluster membership changed while this request was running; try again")
+        : new MemberOutcome.Unknown("no node of the ring has the id '" + id + "'");
+  }
+
+  private static MovePlan plan(List<Moves.Move> moves, Forecast forecast) {
+    return new MovePlan(
+        moves.stream().map(MemberAdmin::move).toList(),
+        forecast.nodes(),
+        forecast.bytesToCopy(),
+        forecast.warnings());
   }
 
   private static MovePlan.Move move(Moves.Move move) {

@@ -5,9 +5,7 @@ import aitta.api.MovePlan;
 /** Outcome of a membership change. */
 public sealed interface MemberOutcome {
   /** The change is persisted on this node and continues in the background. */
-  enum Started implements MemberOutcome {
-    INSTANCE
-  }
+  record Started(MovePlan plan) implements MemberOutcome {}
 
   /**
    * Dry run: nothing was changed.
@@ -20,7 +18,7 @@ public sealed interface MemberOutcome {
   record Unknown(String detail) implements MemberOutcome {}
 
   /**
-   * The current membership does not allow the change; nothing was changed.
+   * The current membership does not allow the change, or a node has not confirmed it.
    *
    * @param detail explains the obstacle and how to resolve it
    */

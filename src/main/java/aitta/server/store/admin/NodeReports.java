@@ -20,7 +20,8 @@ public final class NodeReports {
   private static final long FRESH_NANOS = INTERVAL.multipliedBy(3).toNanos();
   private static final NodeReport NONE =
       new NodeReport(
-          0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of(), 0);
+          0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of(), 0, 0,
+          0, Map.of());
 
   private record Received(NodeReport report, long atNanos) {}
 

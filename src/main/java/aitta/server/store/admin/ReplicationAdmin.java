@@ -1,17 +1,13 @@
 package aitta.server.store.admin;
 
 import aitta.api.ReplicationReport;
-import aitta.core.model.NodeId;
 import aitta.core.ring.NextReplicaSet;
-import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.membership.view.ClusterView;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +31,9 @@ record ReplicationAdmin(
   CompletionStage<PlanOutcome> set(ReplicationPlan plan, boolean dryRun) {
     Ring ring = view.knownRing();
     Optional<String> refusal = ring.refusalOf(plan);
+    if (refusal.isEmpty() && !dryRun) {
+      refusal = new Forecast(view, reports, ring.withPlan(plan)).refusal();
+    }
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(new PlanOutcome.Refused(refusal.get()));
     } else if (dryRun) {
@@ -57,36 +56,9 @@ record ReplicationAdmin(
 
   /** Compares the owners in {@code ring} with those that its plan assigns. */
   private ReplicationReport reportOn(Ring ring) {
-    Map<NodeId, Integer> owned = new HashMap<>();
-    Map<NodeId, Integer> planned = new HashMap<>();
-    Map<NodeId, Integer> kept = new HashMap<>();
-    int changing = 0;
-    for (ReplicaSet set : ring.replicaSets()) {
-      List<NodeId> target = ring.target().get(set.range());
-      set.owners().forEach(node -> owned.merge(node, 1, Integer::sum));
-      target.forEach(node -> planned.merge(node, 1, Integer::sum));
-      target.stream().filter(set::isOwner).forEach(node -> kept.merge(node, 1, Integer::sum));
-      changing += NextReplicaSet.in(ring, set).isPresent() ? 1 : 0;
-    }
-    double rangeBytes = averageRangeBytes(owned);
-    List<ReplicationReport.Node> nodes = new ArrayList<>();
-    for (NodeId id : Reports.reportedNodes(ring)) {
-      int now = owned.getOrDefault(id, 0);
-      int later = planned.getOrDefault(id, 0);
-      int both = kept.getOrDefault(id, 0);
-      long bytes = reports.of(id).bytes();
-      nodes.add(
-          new ReplicationReport.Node(
-              id.value(),
-              ring.entryOf(id).orElseThrow().member().zone(),
-              Reports.regionName(ring, id),
-              now,
-              later - both,
-              now - both,
-              later,
-              bytes,
-              Math.round((double) bytes * both / Math.max(1, now) + rangeBytes * (later - both))));
-    }
+    Forecast forecast = new Forecast(view, reports, ring);
+    long changing =
+        ring.replicaSets().stream().filter(set -> NextReplicaSet.in(ring, set).isPresent()).count();
     return new ReplicationReport(
         ring.plan().toString(),
         ring.replicas(),
@@ -94,23 +66,16 @@ record ReplicationAdmin(
         ring.plan().regions().stream()
             .map(region -> new ReplicationReport.Region(region.name(), region.replicas()))
             .toList(),
-        nodes,
+        forecast.nodes(),
         ring.ranges(),
-        changing,
-        Math.round(
-            rangeBytes * nodes.stream().mapToInt(ReplicationReport.Node::rangesToReceive).sum()),
+        (int) changing,
+        forecast.bytesToCopy(),
         Reports.heldUpBy(view, ring, reports),
-        warnings(ring, planned));
+        warnings(ring, forecast));
   }
 
-  private double averageRangeBytes(Map<NodeId, Integer> owned) {
-    List<NodeId> reporting = owned.keySet().stream().filter(view::isReachable).toList();
-    return reporting.stream().mapToDouble(node -> reports.of(node).bytes()).sum()
-        / Math.max(1, reporting.stream().mapToInt(owned::get).sum());
-  }
-
-  private List<String> warnings(Ring ring, Map<NodeId, Integer> planned) {
-    List<String> warnings = new ArrayList<>();
+  private List<String> warnings(Ring ring, Forecast forecast) {
+    List<String> warnings = new ArrayList<>(forecast.warnings());
     int before = view.knownRing().replicas();
     int n = ring.replicas();
     if (n > before && n > 3) {
@@ -131,7 +96,8 @@ record ReplicationAdmin(
     }
     List<String> idle =
         ring.members().values().stream()
-            .filter(member -> !planned.containsKey(member.id()) && !ring.isLeaving(member.id()))
+            .filter(member -> ring.target().stream().noneMatch(set -> set.contains(member.id())))
+            .filter(member -> !ring.isLeaving(member.id()))
             .map(member -> member.id() + " (zone " + member.zone() + ")")
             .toList();
     if (!idle.isEmpty()) {

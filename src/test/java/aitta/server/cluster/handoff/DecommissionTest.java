@@ -46,4 +46,20 @@ class DecommissionTest {
     assertThat(DeparturePlan.canShutDown(without, B)).isFalse();
     assertThat(Decommission.isDecommissioned(without, B)).isTrue();
   }
+
+  @Test
+  void cancellationOutranksItsLeaveEvenIfItArrivesFirstButSparesALaterLeave() {
+    Ring cancelled = BOOTSTRAPPED.withLeaveCancelled(B, 2);
+    assertThat(cancelled.merge(BOOTSTRAPPED.withLeaving(B)).isLeaving(B)).isFalse();
+    assertThat(cancelled.withLeaving(B).withLeaveCancelled(B, 2).isLeaving(B)).isTrue();
+  }
+
+  @Test
+  void removalOutranksTheLeavesAndCancellationsThatItHasNotSeen() {
+    Ring cutOff = BOOTSTRAPPED;
+    for (int version = 2; version < 100; version += 2) {
+      cutOff = cutOff.withLeaving(B).withLeaveCancelled(B, version);
+      assertThat(cutOff.merge(BOOTSTRAPPED.withoutMember(B)).isRemoved(B)).isTrue();
+    }
+  }
 }

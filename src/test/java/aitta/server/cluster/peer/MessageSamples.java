@@ -87,6 +87,29 @@ final class MessageSamples {
             new RangeTransfer(12, NODE, 13, 14, 15, 16),
             new RangeTransfer(17, null, 18, 19, 20, -1));
     all.put(
+        "report-with-sizes",
+        new NodeReport(
+            0,
+            8,
+            9,
+            Map.of(),
+            Map.of(),
+            0,
+            false,
+            0,
+            List.of(),
+            0,
+            "2.1.0",
+            "",
+            0,
+            1,
+            2,
+            List.of(),
+            0,
+            3,
+            4,
+            Map.of(5, 6L)));
+    all.put(
         "report",
         new NodeReport(
             0,
@@ -105,7 +128,10 @@ final class MessageSamples {
             0,
             0,
             List.of(),
-            0));
+            0,
+            0,
+            0,
+            Map.of()));
     writes()
         .forEach(
             (name, write) ->

@@ -173,6 +173,11 @@ public final class FakeAdministration implements Administration {
   }
 
   @Override
+  public CompletionStage<NodeReply<MemberOutcome>> cancelLeave(String node) {
+    return change("cancel-leave " + node, false, false);
+  }
+
+  @Override
   public CompletionStage<NodeReply<MemberOutcome>> remove(
       String node, boolean force, boolean dryRun) {
     return change("remove " + node, force, dryRun);
@@ -198,7 +203,9 @@ public final class FakeAdministration implements Administration {
         plan.replicas(),
         7,
         List.of(new ReplicationReport.Region("*", 3)),
-        List.of(new ReplicationReport.Node("n1", "default", "*", 128, 0, 0, 128, 4, 4)),
+        List.of(
+            new ReplicationReport.Node(
+                "n1", "default", "*", 128, 0, 0, 128, 4, 4, 1.0, 1024L, 3072L, 8192L)),
         128,
         0,
         0,
@@ -248,8 +255,11 @@ public final class FakeAdministration implements Administration {
         dryRun
             ? new MemberOutcome.Planned(
                 new MovePlan(
-                    List.of(new MovePlan.Move(3, "n1", "n2"), new MovePlan.Move(4, null, "n2"))))
-            : MemberOutcome.Started.INSTANCE);
+                    List.of(new MovePlan.Move(3, "n1", "n2"), new MovePlan.Move(4, null, "n2")),
+                    List.of(),
+                    0,
+                    List.of()))
+            : new MemberOutcome.Started(new MovePlan(List.of(), List.of(), 7, List.of())));
   }
 
   @Override

@@ -149,12 +149,12 @@ class ClusterReportTest {
         id(1),
         new NodeReport(
             0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.0.0", "a", 0, 0, 0,
-            List.of(), 0));
+            List.of(), 0, 0, 0, Map.of()));
     reports.put(
         id(2),
         new NodeReport(
             0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "b", 0, 0, 0,
-            List.of(), 0));
+            List.of(), 0, 0, 0, Map.of()));
     assertThat(Reports.cluster(view(FOUR, 1, 2, 3), reports, Map.of()).nodes())
         .extracting(node -> node.version() + " " + node.commit())
         .containsExactly("1.0.0 a", "1.1.0 b", "null null", "null null");
@@ -166,7 +166,8 @@ class ClusterReportTest {
     reports.put(
         id(2),
         new NodeReport(
-            0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of(), 0));
+            0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of(), 0,
+            0, 0, Map.of()));
     assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).heldUpBy()).isEmpty();
 
     Ring removed = FOUR.withoutMember(id(4));
@@ -220,12 +221,13 @@ class ClusterReportTest {
     reports.put(
         id(2),
         new NodeReport(
-            0, 0, 0, Map.of(), Map.of(), 7, true, 0, List.of(), 0, "", "", 0, 0, 0, own, 0));
+            0, 0, 0, Map.of(), Map.of(), 7, true, 0, List.of(), 0, "", "", 0, 0, 0, own, 0, 0, 0,
+            Map.of()));
     assertThat(alerts(view(FOUR, 1, 2, 3, 4), reports))
         .containsExactly("disk-full n2", "backup-failing n2", "catching-up n2");
     assertThat(alerts(view(FOUR, 1, 3, 4), reports)).containsExactly("unreachable n2");
     assertThat(alerts(view(FOUR.withoutMember(id(4)), 1, 3), reports))
-        .containsExactly("unreachable n2", "no-majority", "handoff-blocked n2");
+        .containsExactly("unreachable n2", "no-majority", "unbalanced n1", "handoff-blocked n2");
   }
 
   @Test
@@ -236,11 +238,13 @@ class ClusterReportTest {
     reports.put(
         id(2),
         new NodeReport(
-            0, 0, 0, Map.of(), Map.of(), 0, false, 3, toTwo, 0, "", "", 0, 0, 0, List.of(), 0));
+            0, 0, 0, Map.of(), Map.of(), 0, false, 3, toTwo, 0, "", "", 0, 0, 0, List.of(), 0, 0, 0,
+            Map.of()));
     reports.put(
         id(3),
         new NodeReport(
-            0, 0, 0, Map.of(), Map.of(), 0, false, 0, toThree, 0, "", "", 0, 0, 0, List.of(), 0));
+            0, 0, 0, Map.of(), Map.of(), 0, false, 0, toThree, 0, "", "", 0, 0, 0, List.of(), 0, 0,
+            0, Map.of()));
     assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).transfers())
         .containsExactly(
             new ClusterReport.Transfer(3, "n1", "n2", 10, 100, 5, 18L),

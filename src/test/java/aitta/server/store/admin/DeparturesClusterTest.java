@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.control.ControlPlane;
 import aitta.server.node.InProcessCluster;
 import aitta.server.node.InProcessNode;
 import aitta.testing.TestLimits;
@@ -32,7 +33,7 @@ class DeparturesClusterTest {
       CompletableFuture<MemberOutcome> second = leave(cluster.node(4), "n2");
       List<MemberOutcome> outcomes = List.of(of(first), of(second));
       assertThat(outcomes).hasAtLeastOneElementOfType(MemberOutcome.Conflict.class);
-      long begun = outcomes.stream().filter(MemberOutcome.Started.INSTANCE::equals).count();
+      long begun = outcomes.stream().filter(MemberOutcome.Started.class::isInstance).count();
       for (InProcessNode node : cluster.nodes()) {
         await(node + " knows which nodes are leaving")
             .until(
@@ -44,7 +45,7 @@ class DeparturesClusterTest {
       }
       // Of two successive requests, the second is refused with a reason.
       if (begun == 0) {
-        assertThat(of(leave(cluster.node(3), "n1"))).isEqualTo(MemberOutcome.Started.INSTANCE);
+        assertThat(of(leave(cluster.node(3), "n1"))).isInstanceOf(MemberOutcome.Started.class);
       }
       String other = isLeaving(cluster.node(4), "n1") ? "n2" : "n1";
       assertThat(of(leave(cluster.node(4), other)))
@@ -69,7 +70,11 @@ class DeparturesClusterTest {
 
   private static CompletableFuture<MemberOutcome> leave(InProcessNode asked, String id) {
     return new MemberAdmin(
-            asked.context().view(), asked.context().keeper(), asked.system(), TestLimits.FACTOR)
+            asked.context().view(),
+            new NodeReports(() -> 0),
+            asked.context().keeper(),
+            new ControlPlane(null, TestLimits.FACTOR),
+            asked.system())
         .leave(id, false, false)
         .toCompletableFuture();
   }

@@ -12,6 +12,7 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.control.ControlRequests;
 import aitta.server.cluster.handoff.Decommission;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.RingKeeper;
@@ -20,6 +21,7 @@ import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.support.config.TimeFactor;
 import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -27,7 +29,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,6 +46,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests leaves and removals, from the operator's request until the departing node exits. */
 class MemberAdminTest {
+  private static final NodeId N1 = new NodeId("n1");
+
   private static ActorTestKit kit;
   private static VirtualTime time;
 
@@ -59,8 +65,34 @@ class MemberAdminTest {
               .toList(),
           16,
           3);
+  private volatile FeatureLevel level = FeatureLevel.NEWEST;
+  private final NodeReports reports = new NodeReports(() -> 0);
   private final MemberAdmin admin =
-      new MemberAdmin(this::view, keeper.ref(), kit.system(), TestLimits.FACTOR);
+      new MemberAdmin(this::view, reports, keeper.ref(), new OnlyN1Responds(), kit.system());
+
+  private final class OnlyN1Responds implements ControlRequests {
+    @Override
+    public Set<NodeId> members() {
+      return ring.members().keySet();
+    }
+
+    @Override
+    public boolean isReachable(NodeId node) {
+      return node.equals(N1);
+    }
+
+    @Override
+    public TimeFactor timeFactor() {
+      return TestLimits.FACTOR;
+    }
+
+    @Override
+    public CompletionStage<String> ask(NodeId node, String topic, String document, int millis) {
+      return isReachable(node)
+          ? admin.cancelOwnLeave(document)
+          : CompletableFuture.completedFuture(null);
+    }
+  }
 
   @BeforeAll
   static void start() {
@@ -88,13 +120,7 @@ class MemberAdminTest {
       peers.put(stranger, new Peer(stranger, null, null, ClusterReport.Status.UP, 1, false));
     }
     return new ClusterView(
-        new NodeId("n1"),
-        1,
-        Optional.of(ring),
-        List.of(),
-        peers,
-        FeatureLevel.SECOND,
-        MemberDirectory.EMPTY);
+        new NodeId("n1"), 1, Optional.of(ring), List.of(), peers, level, MemberDirectory.EMPTY);
   }
 
   private NodeContext context() {
@@ -159,7 +185,7 @@ class MemberAdminTest {
     CompletionStage<MemberOutcome> outcome = admin.leave("n2", false, false);
     assertThat(outcome.toCompletableFuture()).isNotDone();
     keep();
-    assertThat(of(outcome)).isEqualTo(MemberOutcome.Started.INSTANCE);
+    assertThat(of(outcome)).isInstanceOf(MemberOutcome.Started.class);
     assertThat(ring.isLeaving(new NodeId("n2"))).isTrue();
   }
 
@@ -217,7 +243,7 @@ class MemberAdminTest {
 
     CompletionStage<MemberOutcome> forced = admin.leave("n2", true, false);
     applyWithConcurrentChange(now -> now.withoutMember(new NodeId("n4")));
-    assertThat(of(forced)).isEqualTo(MemberOutcome.Started.INSTANCE);
+    assertThat(of(forced)).isInstanceOf(MemberOutcome.Started.class);
     assertThat(ring.isHeldBack(n2)).isFalse();
   }
 
@@ -237,7 +263,7 @@ class MemberAdminTest {
             conflict -> assertThat(conflict.detail()).contains("1 of 16 ranges"));
     CompletionStage<MemberOutcome> outcome = admin.remove("n4", true, false);
     keep();
-    assertThat(of(outcome)).isEqualTo(MemberOutcome.Started.INSTANCE);
+    assertThat(of(outcome)).isInstanceOf(MemberOutcome.Started.class);
     assertThat(ring.forced()).containsExactly(5);
     assertThat(ring.replicaSetOf(5).epoch())
         // The lost owners may have agreed on an epoch that no other node has seen, so the new epoch
@@ -290,6 +316,81 @@ class MemberAdminTest {
     keep();
     assertThat(ring.isRemoved(self)).isTrue();
     assertThat(awaitExit()).isEqualTo(ExitReason.left());
+  }
+
+  @Test
+  void leaveThatDoesNotFitNeedsForceButARemovalDoesNot() throws Exception {
+    Ring initial = ring;
+    ring.members()
+        .keySet()
+        .forEach(
+            id -> reports.put(id, ForecastTest.report(ring.rangesOwnedBy(id), range -> 36, 1, 30)));
+    assertThat(admin.leave("n2", false, false))
+        .isCompletedWithValueMatching(MemberOutcome.Conflict.class::isInstance);
+    assertThat(((MemberOutcome.Planned) of(admin.leave("n2", false, true))).plan().warnings())
+        .hasSize(3);
+    CompletionStage<MemberOutcome> forced = admin.leave("n2", true, false);
+    keep();
+    assertThat(of(forced)).isInstanceOf(MemberOutcome.Started.class);
+
+    ring = initial;
+    CompletionStage<MemberOutcome> removal = admin.remove("n4", false, false);
+    keep();
+    assertThat(((MemberOutcome.Started) of(removal)).plan().warnings()).hasSize(3);
+  }
+
+  private MemberOutcome cancel(String id, int changes) throws Exception {
+    CompletionStage<MemberOutcome> outcome = admin.cancelLeave(id);
+    IntStream.range(0, changes).forEach(change -> keep());
+    return of(outcome);
+  }
+
+  @Test
+  void cancellationNeedsAFinalizedUpgradeAndTheConfirmationOfTheLeavingNode() throws Exception {
+    ring = ring.withLeaving(N1).withLeaving(new NodeId("n4"));
+    level = FeatureLevel.SECOND;
+    assertThat(cancel("n1", 0)).asString().contains("aitta finalize");
+    level = FeatureLevel.FOURTH;
+    assertThat(cancel("n9", 1)).isInstanceOf(MemberOutcome.Unknown.class);
+    assertThat(cancel("n2", 1)).asString().contains("is not leaving");
+    assertThat(cancel("n4", 1)).asString().contains("has not confirmed");
+    assertThat(cancel("n1", 3)).isInstanceOf(MemberOutcome.Started.class);
+    assertThat(ring.members().keySet())
+        .filteredOn(ring::isLeaving)
+        .containsExactly(new NodeId("n4"));
+  }
+
+  @Test
+  void cancellationFailsIfTheNodeFinishesFirst() throws Exception {
+    ring = ring.withLeaving(N1);
+    CompletionStage<MemberOutcome> outcome = admin.cancelLeave("n1");
+    keep();
+    ring = ring.withoutMember(N1);
+    keep();
+    assertThat(of(outcome)).isInstanceOf(MemberOutcome.Conflict.class);
+    assertThat(cancel("n1", 1)).asString().contains("has already left");
+  }
+
+  /** The node may have accepted hints between the two leaves. */
+  @Test
+  void checksOfACancelledLeaveDoNotFinishTheNextOne() {
+    ring = ring.withLeaving(N1);
+    ring =
+        ring.withReplicaSets(
+            IntStream.range(0, 16)
+                .mapToObj(range -> new ReplicaSet(range, 2, ring.target().get(range)))
+                .toList());
+    Decommission decommission = new Decommission(context(), kit.system(), () -> true);
+    runChecks(decommission, 3);
+    ring = ring.withLeaveCancelled(N1, 2).withLeaving(N1);
+    runChecks(decommission, 3);
+    time.settle();
+    keeper.expectNoMessage(Duration.ZERO);
+
+    respondToSpread(decommission, RingKeeper.SpreadResult.ALL, false);
+    ring = ring.withLeaveCancelled(N1, 4).withLeaving(N1);
+    keep();
+    assertThat(ring.isLeaving(N1)).isTrue();
   }
 
   /** The node must notice its own removal, because no other node notifies it. */

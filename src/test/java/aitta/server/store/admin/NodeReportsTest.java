@@ -45,7 +45,8 @@ class NodeReportsTest {
     reports.put(
         from,
         new NodeReport(
-            0, 0, 0, hints, toCompare, 0, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of(), 0));
+            0, 0, 0, hints, toCompare, 0, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of(), 0, 0,
+            0, Map.of()));
   }
 
   @Test

@@ -51,7 +51,7 @@ class ReplicationAdminTest {
           id,
           new NodeReport(
               0, 0, bytes, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "", 0, 0, 0,
-              List.of(), 0));
+              List.of(), 0, 0, 0, Map.of()));
     }
     return new ReplicationAdmin(
         new ClusterView(

@@ -4,6 +4,7 @@ import aitta.api.Alert;
 import aitta.core.model.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The status that each node sends to all other nodes every few seconds. There is no response.
@@ -25,6 +26,10 @@ import java.util.Map;
  * @param freeBytes the free space on the node's disk; valid only if {@code usedBytes} is not 0
  * @param alerts the conditions that only the node itself can detect; empty before release 2.0.0
  * @param scrubbedMillis when the last pass of the scrub ended, in epoch milliseconds, or 0
+ * @param stateBytes the size of the node's RocksDB files and memtables; 0 before release 2.1.0
+ * @param reserveBytes the free space at which the disk counts as full; 0 before release 2.1.0
+ * @param rangeBytes the part of {@code bytes} in each of the {@value #MAX_RANGES} largest ranges;
+ *     empty before release 2.1.0
  */
 public record NodeReport(
     long id,
@@ -43,14 +48,23 @@ public record NodeReport(
     long usedBytes,
     long freeBytes,
     List<Alert> alerts,
-    long scrubbedMillis)
+    long scrubbedMillis,
+    long stateBytes,
+    long reserveBytes,
+    Map<Integer, Long> rangeBytes)
     implements PeerMessage.PeerRequest {
   static final int MAX_TRANSFERS = 64;
+  static final int MAX_RANGES = 128;
 
   public NodeReport {
     hintsFor = Map.copyOf(hintsFor);
     toCompare = Map.copyOf(toCompare);
     alerts = List.copyOf(alerts);
     transfers = transfers.stream().limit(MAX_TRANSFERS).toList();
+    rangeBytes =
+        rangeBytes.entrySet().stream()
+            .sorted(Map.Entry.<Integer, Long>comparingByValue().reversed())
+            .limit(MAX_RANGES)
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 }

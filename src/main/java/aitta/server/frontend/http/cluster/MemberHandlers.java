@@ -45,6 +45,13 @@ public record MemberHandlers(Administration admin, BodyReader bodies, StoreCall 
     return change(call, encodedId, admin::leave);
   }
 
+  /** Makes a leaving node stay. */
+  public CompletionStage<HttpResponse> cancelLeave(ApiCall call, String encodedId) throws Refusal {
+    call.query(List.of());
+    String id = new String(PercentText.decodePath(encodedId), StandardCharsets.UTF_8);
+    return storeCall.ask(TIMEOUT, () -> admin.cancelLeave(id), MemberHandlers::answer);
+  }
+
   /** Removes a dead node. */
   public CompletionStage<HttpResponse> remove(ApiCall call, String encodedId) throws Refusal {
     return change(call, encodedId, admin::remove);
@@ -96,7 +103,7 @@ public record MemberHandlers(Administration admin, BodyReader bodies, StoreCall 
       return Problems.response(ProblemType.MEMBERSHIP_CONFLICT, conflict.detail());
     }
     List<HttpHeader> headers = Responses.headersWith("Location", "/v1/cluster");
-    return Responses.empty(202, headers);
+    return Responses.json(202, headers, ((MemberOutcome.Started) outcome).plan());
   }
 
   public CompletionStage<HttpResponse> replicas(ApiCall call) throws Refusal {

@@ -18,6 +18,7 @@ class MemberRoutesTest {
     RawConnection.Response response = http.send("POST /v1/cluster/nodes/n%31/" + what);
     assertThat(response.status()).isEqualTo(202);
     assertThat(response.header("location")).isEqualTo("/v1/cluster");
+    assertThat(response.text()).contains("\"bytesToCopy\":7");
     assertThat(http.send("POST /v1/cluster/nodes/alive/" + what + "?force=true").status())
         .isEqualTo(202);
     assertThat(http.backend.memberChanges).containsExactly(what + " n1", what + " alive by force");
@@ -32,12 +33,13 @@ class MemberRoutesTest {
     assertThat(response.text())
         .isEqualTo(
             "{\"moves\":[{\"range\":3,\"from\":\"n1\",\"to\":\"n2\"},"
-                + "{\"range\":4,\"from\":null,\"to\":\"n2\"}]}\n");
+                + "{\"range\":4,\"from\":null,\"to\":\"n2\"}],"
+                + "\"nodes\":[],\"bytesToCopy\":0,\"warnings\":[]}\n");
     assertThat(http.backend.memberChanges).containsExactly(what + " n1, dry");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"leave", "remove"})
+  @ValueSource(strings = {"leave", "remove", "cancel-leave"})
   void refusedMembershipChangeReportsTheReason(String what) throws Exception {
     RawConnection.Response unknown = http.send("POST /v1/cluster/nodes/nobody/" + what);
     assertThat(unknown.status()).isEqualTo(404);
@@ -71,7 +73,7 @@ class MemberRoutesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"nodes/n1/leave", "nodes/n1/remove", "repair"})
+  @ValueSource(strings = {"nodes/n1/leave", "nodes/n1/remove", "nodes/n1/cancel-leave", "repair"})
   void optionsInTheBodyAreRefused(String path) throws Exception {
     String request = "POST /v1/cluster/" + path;
     assertThat(http.sendWithBody(request, "{\"dry-run\":true}").status()).isEqualTo(400);
