@@ -63,6 +63,7 @@ final class Alerts {
     heldUpBy.stream()
         .filter(one -> one.reason() != HeldUpBy.Reason.CATCHING_UP)
         .forEach(one -> all.add(warning("handoff-blocked", one.node(), one.describeMoves())));
+    all.addAll(new Forecast(view, reports, view.knownRing()).alerts());
     return all.stream().distinct().sorted(Comparator.comparing(Alert::severity)).toList();
   }
 
