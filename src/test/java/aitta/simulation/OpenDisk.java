@@ -82,6 +82,7 @@ final class OpenDisk implements RowStore {
     checkOpen();
     TreeMap<byte[], byte[]> all = table(table).rows();
     read.add(table);
+    TableMark mark = mark(table).orElse(TableMark.NONE);
     return new RowScan() {
       private Map.Entry<byte[], byte[]> at;
       private byte[] place = from; // the scan resumes at the first row at or after this name
@@ -154,6 +155,11 @@ final class OpenDisk implements RowStore {
         at = row;
         place = row == null ? place : Arrays.copyOf(row.getKey(), row.getKey().length + 1);
         return row != null;
+      }
+
+      @Override
+      public TableMark mark() {
+        return mark;
       }
 
       @Override

@@ -1,10 +1,11 @@
 package aitta.simulation;
 
+import aitta.core.raft.HardState;
 import aitta.core.raft.Position;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.persistence.state.table.Holes.Span;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.strong.table.StoredRaftLogs;
 import java.util.ArrayList;
@@ -198,8 +199,11 @@ final class RaftFaults {
   }
 
   private static boolean isWhole(OpenDisk disk, int range) {
-    RaftTables tables = new RaftTables(disk, one -> RaftStorage.tableOf(disk, one));
-    return tables.isWhole(range) && StoredRaftLogs.hasReachedItsFloor(disk, tables.of(range));
+    TableId table = RaftStorage.tableOf(disk, range);
+    HardState state = new RaftTable(table, disk).hardState();
+    return state.table() == HardState.Table.WHOLE
+        && !state.isLost()
+        && StoredRaftLogs.hasReachedItsFloor(disk, table);
   }
 
   /** Fills the disk of this node, or sometimes of all nodes, for {@code lasts} nanoseconds. */

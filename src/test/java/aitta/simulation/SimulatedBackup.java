@@ -3,9 +3,11 @@ package aitta.simulation;
 import aitta.api.BackupSchedule;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -368,6 +370,12 @@ final class SimulatedBackup implements AutoCloseable {
       SortedMap<TableId, TableMark> marks = new TreeMap<>();
       disk.tables().forEach(table -> disk.mark(table).ifPresent(mark -> marks.put(table, mark)));
       return marks;
+    }
+
+    @Override
+    public int raftEpoch(int range) {
+      ReplicaSet set = node.view().knownRing().replicaSetOf(range);
+      return set.isOwner(node.id) ? set.epoch() : ReplicaView.NO_EPOCH;
     }
 
     @Override

@@ -7,12 +7,14 @@ import aitta.core.request.ListRequest;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Route;
+import aitta.server.cluster.engine.ListingScan;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.node.EngineWiring;
 import aitta.server.persistence.state.table.RowStore;
@@ -66,13 +68,24 @@ final class SimulatedListings {
     this.shared = shared;
     this.routes = parts.routes();
     this.reports = new NodeReports(node.clock::nanos);
+    ReplicaStatistics replicas = parts.local().router().statistics();
+    EventualListing eventual =
+        new EventualListing(
+            store,
+            range -> replicas.tableOf(range, node.id),
+            replicas::epochOf,
+            node.clock::millis);
     lister =
         context.spawnAnonymous(
             RowLister.create(
                 node.clock,
-                new EventualListing(store, this::table, node.clock::millis),
+                // A range that the run does not use has no replica.
+                (range, request) ->
+                    isUsed(range) ? eventual.open(range, request) : Optional.of(ListingScan.EMPTY),
                 new RaftListing(
-                    parts.logs(), new RaftTables(store, TableId::log), range -> false)));
+                    parts.logs(),
+                    new RaftTables(store, TableId::log, parts::raftEpoch),
+                    range -> false)));
     listings =
         context.spawnAnonymous(
             Listings.create(
@@ -112,16 +125,6 @@ final class SimulatedListings {
 
   private boolean isUsed(int range) {
     return IntStream.of(cluster.ranges()).anyMatch(used -> used == range);
-  }
-
-  /**
-   * Returns the table from which a listing reads a range's keys. A range that the run does not use
-   * has no real owner, so it gets an empty table.
-   */
-  private TableId table(int range) {
-    return isUsed(range)
-        ? parts.local().router().statistics().tableOf(range, node.id)
-        : TableId.inEpoch(range, 1);
   }
 
   private List<Route> routes() {

@@ -273,7 +273,7 @@ final class WholeNodeData implements Part {
       return "a Raft snapshot";
     }
     Set<Integer> ranges = engines.logs().running().keySet();
-    if (new RaftTables(tables, TableId::log).size(ranges).keys() < strongKeys) {
+    if (new RaftTables(tables, TableId::log, range -> 1).size(ranges).keys() < strongKeys) {
       return "Raft entries";
     }
     if (replicas.statistics().caughtUpRanges() < replicas.replicas().size()) {

@@ -190,8 +190,8 @@ public final class RestoreCommand extends ClientSubcommand {
           + " --partial continues without them";
     }
     if (!backup.incompleteRanges().isEmpty() && !partial) {
-      return ("the backup lacks the strong buckets of the ranges %s, because its nodes were still"
-              + " copying them; --partial continues without them")
+      return ("the backup lacks the strong buckets of the ranges %s, or their latest writes, because"
+              + " no owner had a complete copy; --partial continues without them")
           .formatted(backup.incompleteRanges());
     }
     if (fromRange != null && (fromRange < 0 || fromRange >= backup.ranges())) {

@@ -160,7 +160,7 @@ final class DataWiring {
     channels = ChannelWiring.start(system, node, shared.peers());
 
     wiring = startEngines();
-    logTables = new RaftTables(storage.store(), storage::logTable);
+    logTables = new RaftTables(storage.store(), storage::logTable, wiring::raftEpoch);
     logSizes = new RaftSizes(logTables);
     logHandoff = new StrongHandoff(shared.owners(), shared.peers()::request);
     replay = new StartupReplay(system, shared.owners(), wiring.local(), wiring.logs(), logTables);
@@ -345,7 +345,11 @@ final class DataWiring {
     Behavior<RowLister.Command> rows =
         RowLister.create(
             shared.clock(),
-            new EventualListing(storage.store(), replay::listedTable, shared.clock()::millis),
+            new EventualListing(
+                storage.store(),
+                replay::listedTable,
+                wiring.local().router().statistics()::epochOf,
+                shared.clock()::millis),
             new RaftListing(
                 wiring.logs(),
                 logTables,
@@ -406,6 +410,7 @@ final class DataWiring {
             ring.initialReplicas()),
         new BackupSource(
             storage.store(),
+            wiring::raftEpoch,
             node.directory(),
             node.view(),
             replay::check,

@@ -4,8 +4,10 @@ import static aitta.server.support.concurrent.Supervision.STORAGE;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
 import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.SharedContext;
@@ -73,11 +75,25 @@ public final class EngineWiring {
    * lose committed entries.
    */
   private boolean mayVote(int range) {
+    return setup.instrumentation().mayVote(isSettled(range));
+  }
+
+  private boolean isSettled(int range) {
     boolean haveLogs =
         logs != null && !logs.running().isEmpty() || setup.metadata().anyNodeHasRaftLogs();
-    return setup
-        .instrumentation()
-        .mayVote(!haveLogs || logs != null && logs.isSettled(setup.shared().owners(), range));
+    return !haveLogs || logs != null && logs.isSettled(setup.shared().owners(), range);
+  }
+
+  /**
+   * Returns the {@link ReplicaView#epoch} of a range's Raft replica. The table of a new owner, or
+   * on a new disk, looks whole and empty until the other owners have reached it.
+   */
+  public int raftEpoch(int range) {
+    NodeId self = setup.shared().self();
+    ReplicaSet set = setup.shared().owners().replicaSet(range);
+    boolean counts =
+        set.isOwner(self) && !lostLogs().has(range) && (!set.isNewOwner(self) || isSettled(range));
+    return counts ? set.epoch() : ReplicaView.NO_EPOCH;
   }
 
   private Engines startEngines() {

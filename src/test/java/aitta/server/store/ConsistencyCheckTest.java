@@ -18,6 +18,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,8 @@ class ConsistencyCheckTest {
   }
 
   private static PeerMessage.PeerRequest listing(ListRequest.Show show, boolean isStrong) {
-    return new ListingMessage.ListRows(1, List.of(0), "carts\0", "", 1, 1, show, false, isStrong);
+    return new ListingMessage.ListRows(
+        1, List.of(0), "carts\0", "", 1, 1, show, false, isStrong, Map.of());
   }
 
   @Test

@@ -22,6 +22,11 @@ public interface LiveReplica extends AutoCloseable {
    */
   SavedPosition position();
 
+  /** Returns false if the backup must keep the keys that it has, and record only the position. */
+  default boolean isReadable() {
+    return true;
+  }
+
   /**
    * Returns the keys that a round of tombstone garbage collection deleted, or an empty list if the
    * replica has not kept that round.

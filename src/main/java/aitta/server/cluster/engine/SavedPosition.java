@@ -1,5 +1,7 @@
 package aitta.server.cluster.engine;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The point in a replica's change history up to which a continuous backup has saved the replica.
  *
@@ -11,7 +13,8 @@ package aitta.server.cluster.engine;
  * @param next the sequence number of the next change to save
  * @param collections the number of rounds of tombstone garbage collection that the replica had
  *     applied
- * @param isPartial whether a replica of eventual buckets had yet to catch up
+ * @param isPartial whether a replica of eventual buckets had yet to catch up, or a Raft replica was
+ *     incomplete or not an owner's
  */
 public record SavedPosition(
     int part, int taken, long start, long next, long collections, boolean isPartial) {
@@ -21,6 +24,15 @@ public record SavedPosition(
    */
   public static int part(int range, boolean isStrong) {
     return 2 * range + (isStrong ? 1 : 0);
+  }
+
+  /**
+   * Returns a partial position that has not advanced. Without {@code saved}, it matches no table.
+   */
+  public static SavedPosition partial(int part, @Nullable SavedPosition saved) {
+    return saved == null
+        ? new SavedPosition(part, -1, 0, 0, 0, true)
+        : new SavedPosition(part, saved.taken, saved.start, saved.next, saved.collections, true);
   }
 
   public static boolean isStrong(int part) {

@@ -6,6 +6,7 @@
  * {@link aitta.server.cluster.engine.LiveReplica}. Change feeds need no interface here, because
  * both engines respond to the peer message {@code FetchChanges}.
  *
- * <p>Invariant: implementations read snapshots and never block the actor that owns the data.
+ * <p>Invariant: implementations read only a {@link aitta.server.cluster.engine.ReplicaView}, and
+ * never block the actor that owns the data.
  */
 package aitta.server.cluster.engine;

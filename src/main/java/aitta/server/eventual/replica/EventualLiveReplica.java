@@ -3,15 +3,13 @@ package aitta.server.eventual.replica;
 import aitta.core.feed.FeedPosition;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.engine.LiveReplica;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import aitta.server.eventual.replica.table.Completeness;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.SavedReplicas;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
-import aitta.server.persistence.state.table.TableRows;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +19,15 @@ import org.jspecify.annotations.Nullable;
  * replica keeps serving requests meanwhile.
  */
 public final class EventualLiveReplica implements LiveReplica {
-  private final TableRows store;
-  private final TableId table;
+
   private final SavedPosition position;
   private final long keys;
   private final RowScan scan;
 
-  private EventualLiveReplica(TableRows store, TableId table, SavedPosition place, long keys) {
-    this.store = store;
-    this.table = table;
+  private EventualLiveReplica(RowScan scan, SavedPosition place, long keys) {
     this.position = place;
     this.keys = keys;
-    this.scan = store.scan(table, new byte[0], null);
+    this.scan = scan;
   }
 
   /**
@@ -43,9 +38,9 @@ public final class EventualLiveReplica implements LiveReplica {
    * @return null if the replica has not changed since {@code saved}
    */
   public static @Nullable EventualLiveReplica open(
-      TableRows store, TableId table, TableMark mark, @Nullable SavedPosition saved) {
-    FeedPosition end = SavedReplicas.placeOf(store, table, mark);
-    RangeReplica.State state = RangeReplicaSerializer.decodeState(mark.note());
+      TableId table, ReplicaView view, @Nullable SavedPosition saved) {
+    FeedPosition end = SavedReplicas.placeOf(view.rows());
+    RangeReplica.State state = RangeReplicaSerializer.decodeState(view.rows().mark().note());
     SavedPosition now =
         new SavedPosition(
             SavedPosition.part(table.range(), false),
@@ -53,12 +48,10 @@ public final class EventualLiveReplica implements LiveReplica {
             end.start(),
             end.number(),
             state.collections(),
-            Completeness.ofRow(store.get(table, RowNames.CAUGHT_UP_IN))
-                    instanceof Completeness.Partial
-                || store.get(table, RowNames.LOST_KEYS) != null);
+            !view.isComplete());
     return now.equals(saved)
         ? null
-        : new EventualLiveReplica(store, table, now, state.statistics().keys());
+        : new EventualLiveReplica(view.rows(), now, state.statistics().keys());
   }
 
   @Override
@@ -77,7 +70,7 @@ public final class EventualLiveReplica implements LiveReplica {
     // The change index of a damaged table may be incomplete.
     return scan.get(RowNames.LOST_KEYS) != null
         ? null
-        : SavedReplicas.changedSince(after, store, table, scan, keys);
+        : SavedReplicas.changedSince(after, scan, keys);
   }
 
   @Override

@@ -2,6 +2,7 @@ package aitta.server.eventual.replica;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
@@ -104,6 +105,15 @@ public final class ReplicaStatistics {
     boolean shown =
         replica.recovery() != RecoveryState.CATCHING_UP && replica.replicaSet().isOwner(owner);
     return shown ? replica.table() : null;
+  }
+
+  /** Returns the epoch in which a table counts towards strict quorums, if there is one. */
+  public int epochOf(TableId table) {
+    return of(table.range())
+        .filter(
+            replica -> replica.table().equals(table) && replica.isCaughtUp() && !replica.sealed())
+        .map(replica -> replica.replicaSet().epoch())
+        .orElse(ReplicaView.NO_EPOCH);
   }
 
   /** Returns the number of caught-up replicas. */

@@ -3,7 +3,7 @@ package aitta.server.persistence.state;
 import static java.util.Arrays.compareUnsigned;
 
 import aitta.server.persistence.state.table.Holes;
-import aitta.server.persistence.state.table.StorageException;
+import aitta.server.persistence.state.table.TableDroppedException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
 import java.util.Objects;
@@ -155,7 +155,7 @@ final class SnapshotCursor {
   /** Dropping a table deletes its files even if a RocksDB snapshot still refers to them. */
   private void requireTable() {
     if (tombstones.isTableDropped()) {
-      throw new StorageException(table + " was dropped during a scan; restart the scan", null);
+      throw new TableDroppedException(table);
     }
   }
 

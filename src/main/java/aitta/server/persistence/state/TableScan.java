@@ -6,6 +6,7 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.StoreClosedException;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class TableScan implements RowScan {
   private final Set<TableScan> open;
   private final StoreErrors errors;
   private final Holes holes;
+  private final TableMark mark;
   private volatile boolean hasLostFiles;
   private final BufferedRows held;
   // The buffered changes within the scan's bounds, sorted by row key.
@@ -57,6 +59,7 @@ public final class TableScan implements RowScan {
       RocksDB rocks) {
     this.table = table;
     this.holes = holes;
+    this.mark = state.mark().orElse(TableMark.NONE);
     this.errors = errors;
     this.guard = guard;
     this.open = open;
@@ -216,6 +219,11 @@ public final class TableScan implements RowScan {
     } finally {
       guard.leave(stamp);
     }
+  }
+
+  @Override
+  public TableMark mark() {
+    return mark;
   }
 
   @Override

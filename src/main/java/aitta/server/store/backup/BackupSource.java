@@ -4,9 +4,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.ClusterView;
-import aitta.server.eventual.hint.SavedHints;
 import aitta.server.persistence.state.StateStore;
-import aitta.server.persistence.state.TableScan;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -19,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupSource(
     StateStore store,
+    IntUnaryOperator raftEpochs,
     DataDirectory directory,
     Supplier<ClusterView> views,
     Runnable checkReplayed,
@@ -69,14 +69,8 @@ public record BackupSource(
   }
 
   @Override
-  public boolean holdsHints() {
-    return store.tables().stream().filter(SavedHints::isOfHints).anyMatch(this::hasRows);
-  }
-
-  private boolean hasRows(TableId table) {
-    try (TableScan rows = store.scanReadable(table, new byte[0], null)) {
-      return rows.next();
-    }
+  public int raftEpoch(int range) {
+    return raftEpochs.applyAsInt(range);
   }
 
   @Override

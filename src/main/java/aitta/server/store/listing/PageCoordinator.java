@@ -13,6 +13,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.store.listing.ListingRound.RangeOwners;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +66,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   private final TimerScheduler<Command> timers;
   private final long deadlineNanos;
   private final OpenRequests<Integer> open; // the number of the portion that each request reads
+  private List<Route> routes; // as they were when the round began
   private ListingRound round;
   private boolean hasResponded;
 
@@ -80,6 +82,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     this.request = page.request();
     this.spread = spread;
     this.ledOnly = spread != Spread.APART;
+    this.routes = setup.routes().get();
     this.round = newRound();
     this.replyTo = page.replyTo();
     this.timers = timers;
@@ -160,6 +163,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   }
 
   private Behavior<Command> onRestart() {
+    routes = setup.routes().get();
     round = newRound();
     return follow();
   }
@@ -177,9 +181,9 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
    * other range.
    */
   private List<RangeOwners> leadersFirst(String bucket) {
-    List<Route> all = setup.routes().get();
-    Set<Integer> its = Set.copyOf(spread.rangesOf(bucket, all.size()));
-    return all.stream()
+
+    Set<Integer> its = Set.copyOf(spread.rangesOf(bucket, routes.size()));
+    return routes.stream()
         .map(
             route ->
                 RangeOwners.of(
@@ -199,7 +203,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     Comparator<NodeId> order =
         Comparator.comparing((NodeId owner) -> lacks.getOrDefault(owner, 0L))
             .thenComparing(owner -> !owner.equals(shared.self()));
-    return setup.routes().get().stream()
+    return routes.stream()
         .map(
             route ->
                 RangeOwners.of(
@@ -212,6 +216,10 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   private void ask(ListingRound.RowRequest ask) {
     long id = open.add(ask.portion(), getContext().getSelf(), (from, reply) -> new Replied(reply));
     NodeId node = ask.node();
+    Map<Integer, Integer> epochs = new HashMap<>();
+    if (!ledOnly && !request.r().equals(ConsistencyLevel.ONE)) {
+      ask.ranges().forEach(range -> epochs.put(range, routes.get(range).epoch()));
+    }
     ListingMessage.ListRows listRows =
         new ListingMessage.ListRows(
             id,
@@ -222,7 +230,8 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
             ask.maxBytes(),
             request.show(),
             request.latest(),
-            ledOnly);
+            ledOnly,
+            epochs);
     shared.peers().ask(node, listRows, (int) left().toMillis());
   }
 

@@ -2,12 +2,14 @@ package aitta.server.store.listing;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.request.ListEntry;
+import aitta.core.request.ListRequest;
 import aitta.core.request.ListRequest.Show;
 import aitta.server.cluster.engine.ListingScan;
 import aitta.server.cluster.engine.ListingSource;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.ListingMessage.ListRows;
 import aitta.server.persistence.state.table.StorageException;
+import aitta.server.persistence.state.table.TableDroppedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,14 +39,15 @@ final class RowMerge {
   private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(Head::row));
   private final List<ListingScan> opened = new ArrayList<>();
   private final List<ListEntry> entries = new ArrayList<>();
-  private final List<Integer> missing = new ArrayList<>();
+  private final List<Integer> missing;
   private String notBefore = ""; // rows that sort before this one are skipped
   private long bytes;
   private long readBytes;
 
-  private RowMerge(ListRows request, int maxRows) {
+  private RowMerge(ListRows request, int maxRows, List<Integer> missing) {
     this.request = request;
     this.maxRows = maxRows;
+    this.missing = missing;
   }
 
   /**
@@ -55,20 +58,31 @@ final class RowMerge {
    */
   static ListingMessage.Rows list(
       ListingSource eventual, ListingSource strong, ListRows request, int maxRows) {
-    // A leader lists only strong buckets, because its replica of the eventual buckets may still be
-    // catching up.
+    // The keys of one bucket must not depend on the other engine, which may still be catching up.
+    boolean isOfOneBucket =
+        request.show() == Show.HASHED
+            || ListRequest.bucketOf(request.show(), request.from()) != null;
     List<ListingSource> sources =
         request.ledOnly()
             ? List.of(strong)
-            : request.show() == Show.HASHED ? List.of(eventual) : List.of(eventual, strong);
-    RowMerge merge = new RowMerge(request, maxRows);
-    try {
-      request.ranges().forEach(range -> merge.guarded(range, () -> merge.open(range, sources)));
-      String reached = merge.run();
-      return new ListingMessage.Rows(
-          request.id(), merge.entries, reached, merge.missing, List.of());
-    } finally {
-      merge.opened.forEach(ListingScan::close);
+            : isOfOneBucket ? List.of(eventual) : List.of(eventual, strong);
+    // Another owner lists the missing ranges, so none of their rows may be counted here. If a range
+    // fails after the merge has begun, the merge starts again without it.
+    List<Integer> missing = new ArrayList<>();
+    while (true) {
+      RowMerge merge = new RowMerge(request, maxRows, missing);
+      try {
+        request.ranges().stream()
+            .filter(range -> !missing.contains(range))
+            .forEach(range -> merge.guarded(range, () -> merge.open(range, sources)));
+        int missingAtStart = missing.size();
+        String reached = merge.run();
+        if (missing.size() == missingAtStart) {
+          return new ListingMessage.Rows(request.id(), merge.entries, reached, missing, List.of());
+        }
+      } finally {
+        merge.opened.forEach(ListingScan::close);
+      }
     }
   }
 
@@ -151,6 +165,8 @@ final class RowMerge {
   private void guarded(int range, Runnable step) {
     try {
       step.run();
+    } catch (TableDroppedException e) {
+      markMissing(range);
     } catch (StorageException | MalformedException e) {
       LOG.error("range {} cannot be listed: {}", range, e.getMessage());
       markMissing(range);
@@ -158,8 +174,7 @@ final class RowMerge {
   }
 
   private void markMissing(int range) {
-    if (!missing.contains(range)) {
-      missing.add(range);
-    }
+    missing.add(range);
+    heads.removeIf(head -> head.range() == range);
   }
 }

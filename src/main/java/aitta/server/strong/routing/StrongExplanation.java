@@ -4,11 +4,14 @@ import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
+import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.control.ControlPlane;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.request.ExplainedReplica;
 import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.SnapshotRows;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.TimeFactor;
 import java.util.List;
@@ -46,8 +49,11 @@ public final class StrongExplanation {
   }
 
   private static String answer(RaftTables tables, CopyRequest asked) {
-    Siblings held = tables.find(asked.range(), new Key(asked.bucket(), asked.name()));
-    return Json.text(new CopyResponse(SiblingsFormat.encode(held), tables.isWhole(asked.range())));
+    try (ReplicaView view = tables.view(asked.range(), new byte[0], null)) {
+      Siblings held =
+          SavedObjects.find(new SnapshotRows(view.rows()), new Key(asked.bucket(), asked.name()));
+      return Json.text(new CopyResponse(SiblingsFormat.encode(held), view.isAuthoritative()));
+    }
   }
 
   /**

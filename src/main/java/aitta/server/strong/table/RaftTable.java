@@ -89,8 +89,16 @@ public final class RaftTable {
 
   /** Returns the position of an applied entry, or the log's base if the entry is compacted. */
   public Position positionOf(long index) {
-    byte[] entry = store.get(table, row(index));
-    Position base = base(); // The running replica may compact the entry at any time.
+    return positionOf(index, store.get(table, row(index)), base());
+  }
+
+  /** Returns the position of the last entry that was applied when the scan was opened. */
+  static Position applied(RowScan snapshot) {
+    long index = appliedAt(snapshot.mark());
+    return positionOf(index, snapshot.get(row(index)), base(snapshot.get(BASE)));
+  }
+
+  private static Position positionOf(long index, byte @Nullable [] entry, Position base) {
     return entry == null || index <= base.index()
         ? base
         : RaftFormat.readEntry(new Input(entry)).at();
@@ -166,7 +174,10 @@ public final class RaftTable {
   }
 
   public Position base() {
-    byte[] row = store.get(table, BASE);
+    return base(store.get(table, BASE));
+  }
+
+  private static Position base(byte @Nullable [] row) {
     return row == null ? Position.START : RaftFormat.readPosition(new Input(row));
   }
 

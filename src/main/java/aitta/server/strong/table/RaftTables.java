@@ -1,13 +1,11 @@
 package aitta.server.strong.table;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.model.Key;
 import aitta.core.raft.HardState;
 import aitta.core.strong.BucketSize;
-import aitta.core.strong.SavedObjects;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.LogTime;
-import aitta.core.version.Siblings;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
@@ -15,6 +13,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +21,16 @@ import org.jspecify.annotations.Nullable;
  * class is thread-safe.
  *
  * @param tables returns the current table of a range
+ * @param epochs returns the {@link ReplicaView#epoch} of a range
  * @param ledAtMillis the current log time of each range that this node leads, where known
  */
 public record RaftTables(
-    RowStore store, IntFunction<TableId> tables, Map<Integer, Long> ledAtMillis) {
-  public RaftTables(RowStore store, IntFunction<TableId> tables) {
-    this(store, tables, Map.of());
+    RowStore store,
+    IntFunction<TableId> tables,
+    IntUnaryOperator epochs,
+    Map<Integer, Long> ledAtMillis) {
+  public RaftTables(RowStore store, IntFunction<TableId> tables, IntUnaryOperator epochs) {
+    this(store, tables, epochs, Map.of());
   }
 
   /**
@@ -36,18 +39,17 @@ public record RaftTables(
    * @param ledAtMillis the current time of each range's Raft log, as reported by its leader
    */
   public RaftTables at(Map<Integer, Long> ledAtMillis) {
-    return new RaftTables(store, tables, ledAtMillis);
+    return new RaftTables(store, tables, epochs, ledAtMillis);
   }
 
   /**
    * Returns the time of a range's Raft log. Only the leader knows how much time has passed since
    * the last entry, so other replicas return that entry's timestamp.
    */
-  public LogTime time(int range) {
+  LogTime time(int range, RowScan rows) {
     Long led = ledAtMillis.get(range);
-    long millis = led == null ? RaftTable.millisIn(store.get(of(range), RaftTable.MILLIS)) : led;
-    return new LogTime(
-        millis, LogTime.decode(store.get(of(range), Layout.LOG_TIME)).offsetMillis());
+    long millis = led == null ? RaftTable.millisIn(rows.get(RaftTable.MILLIS)) : led;
+    return new LogTime(millis, LogTime.decode(rows.get(Layout.LOG_TIME)).offsetMillis());
   }
 
   /** Returns the id of the range's current table, even if that table has no rows. */
@@ -55,48 +57,24 @@ public record RaftTables(
     return tables.apply(range);
   }
 
-  /**
-   * Returns the local copy of an object, which may be older than the leader's. The result is empty
-   * if the object is absent.
-   */
-  public Siblings find(int range, Key object) {
-    try (StoredRows rows = new StoredRows(of(range), store)) {
-      return SavedObjects.find(rows, object);
-    }
+  /** Opens a view of a range's replica. It can iterate within the bounds, and look up any row. */
+  public ReplicaView view(int range, byte[] from, byte @Nullable [] to) {
+    int epoch = epochs.applyAsInt(range);
+    return view(store.scan(of(range), from, to), epoch);
   }
 
   /**
-   * Returns whether the local table holds a complete state of the range, which may be empty.
-   * Returns false while a snapshot is being installed, or if the replica may have lost acknowledged
-   * entries.
+   * Returns a view that is complete unless the replica is replacing or discarding its objects, or
+   * may have lost acknowledged entries.
    */
-  public boolean isWhole(int range) {
-    return isWhole(new RaftTable(of(range), store).hardState());
-  }
-
-  private static boolean isWhole(HardState state) {
-    return state.table() == HardState.Table.WHOLE && !state.isLost();
-  }
-
-  /**
-   * Opens a scan, or returns null unless it shows a {@linkplain #isWhole(int) complete} state. The
-   * scan itself must supply that answer, because the replica can begin to replace or discard its
-   * rows at any moment.
-   *
-   * @throws StorageException if the table has been dropped or cannot be read
-   */
-  @Nullable RowScan scanIfWhole(int range, byte[] from, byte @Nullable [] to) {
-    RowScan scan = store.scan(of(range), from, to);
-    boolean isWhole = false;
-    try {
-      isWhole = isWhole(RaftTable.hardState(scan));
-      scan.seek(from);
-      return isWhole ? scan : null;
-    } finally {
-      if (!isWhole) {
-        scan.close();
-      }
-    }
+  public static ReplicaView view(RowScan snapshot, int epoch) {
+    return ReplicaView.of(
+        snapshot,
+        epoch,
+        rows -> {
+          HardState state = RaftTable.hardState(rows);
+          return state.table() == HardState.Table.WHOLE && !state.isLost();
+        });
   }
 
   /**

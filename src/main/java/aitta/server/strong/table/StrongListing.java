@@ -23,14 +23,20 @@ import org.jspecify.annotations.Nullable;
 public record StrongListing(RaftTables tables) implements ListingSource {
   @Override
   public Optional<ListingScan> open(int range, ListRows request) {
-    if (request.show() == Show.CONFLICTS || tables.store().mark(tables.of(range)).isEmpty()) {
+    if (request.show() == Show.CONFLICTS) {
       return Optional.of(ListingScan.EMPTY);
     }
-    LogTime time = tables.time(range);
+
     String index = request.show() == Show.SIZES ? RangeListing.SIZES : RangeListing.OBJECTS;
     String to = request.to().isEmpty() ? ListRequest.prefixEnd(index) : index + request.to();
-    return Optional.ofNullable(tables.scanIfWhole(range, bytes(index + request.from()), bytes(to)))
-        .map(rows -> new Scan(request.show(), index, rows, time));
+    // A leader that has just been confirmed needs no further proof that it is current.
+    return tables
+        .view(range, bytes(index + request.from()), bytes(to))
+        .passTo(
+            view ->
+                (request.ledOnly() ? view.isComplete() : view.isAuthoritative())
+                    ? new Scan(request.show(), index, view.rows(), tables.time(range, view.rows()))
+                    : null);
   }
 
   private static final class Scan implements ListingScan {

@@ -123,7 +123,8 @@ final class MessageSamples {
     all.put("greeted", new PeerMessage.Greeted(13, 1, 0));
     all.put("underway", new PeerMessage.InProgress(13, 14, SEEN));
     all.put("go-on", new PeerMessage.Proceed(15));
-    all.put("list-rows", listRows());
+    all.put("list-rows", listRows(Map.of()));
+    all.put("list-rows-strictly", listRows(Map.of(0, 1, 300, 2)));
     all.putAll(ofLogs());
     all.putAll(ofChannels());
 
@@ -346,10 +347,10 @@ final class MessageSamples {
     return all;
   }
 
-  private static ListingMessage.ListRows listRows() {
+  private static ListingMessage.ListRows listRows(Map<Integer, Integer> epochs) {
     ListRequest.Show meta = ListRequest.Show.META;
     return new ListingMessage.ListRows(
-        15, List.of(0, 300), "b\0\u00ff", "b\1", 99, 70_000, meta, true, false);
+        15, List.of(0, 300), "b\0\u00ff", "b\1", 99, 70_000, meta, true, false, epochs);
   }
 
   private static ListingMessage.Rows rows() {

@@ -156,6 +156,7 @@ class PeerFormatTest {
 
   private static Map<String, byte[]> golden() throws IOException {
     Map<String, byte[]> all = golden("messages-2.txt");
+    all.putAll(golden("messages-2-strict-listing.txt"));
     all.putAll(golden("messages-2-since-1.1.0.txt"));
     return all;
   }

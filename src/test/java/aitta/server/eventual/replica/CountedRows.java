@@ -70,6 +70,17 @@ public final class CountedRows implements RowStore {
       }
 
       @Override
+      public TableMark mark() {
+        return scan.mark();
+      }
+
+      @Override
+      public byte[] get(byte[] row) {
+        read.incrementAndGet();
+        return scan.get(row);
+      }
+
+      @Override
       public byte[] row() {
         return scan.row();
       }

@@ -53,4 +53,14 @@ class ReplicaStatisticsTest {
         .as("table of a range without a local replica")
         .isNull();
   }
+
+  /** An unverified replica may run on an older copy of its disk. */
+  @Test
+  void strictListingsSkipUnverifiedReplicas() {
+    publishReplica(RecoveryState.UNVERIFIED, A, B);
+    assertThat(statistics.epochOf(TABLE)).isZero();
+    publishReplica(RecoveryState.CAUGHT_UP, A, B);
+    assertThat(statistics.epochOf(TABLE)).isEqualTo(2);
+    assertThat(statistics.epochOf(TABLE.next())).isZero();
+  }
 }

@@ -44,6 +44,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -528,5 +529,49 @@ class BackupTest {
 
   private static Siblings dead() {
     return siblings(ONE).write(siblings(ONE).context(), Version.tombstone(TWO, 1L << 41, false));
+  }
+
+  @Test
+  void backupIncludesARaftTableThatIsEmptiedBetweenItsCheckpoints() throws IOException {
+    WrittenRaftLog log = new WrittenRaftLog(n1.store(), 5);
+    log.append(objects -> objects.setValue(KEY, new byte[1], 0));
+    n1.backup.prepare("monday");
+    n1.backup.firstCheckpoint("monday");
+    n1.isOwner = false;
+    log.appendWhileCopying(objects -> objects.delete(KEY));
+    n1.backup.secondCheckpoint("monday", List.of("n1"), List.of());
+    assertThat(read("monday")).containsOnlyKeys(KEY);
+    assertThat(incompleteRanges("monday")).isEmpty();
+  }
+
+  @Test
+  void raftTableOfANonOwnerIsSavedButDoesNotCompleteItsRange() throws IOException {
+    n1.isOwner = false;
+    new WrittenRaftLog(n1.store(), 5).append(objects -> objects.setValue(KEY, new byte[1], 0));
+    new WrittenRaftLog(n2.store(), 5).appendWhileCopying(objects -> {});
+    save("monday");
+    assertThat(read("monday")).containsOnlyKeys(KEY);
+    assertThat(incompleteRanges("monday")).containsExactly(5);
+  }
+
+  @Test
+  void backupIncludesARangeThatIsDroppedWhileTheFileIsWritten() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    n1.backup.prepare("monday");
+    n1.backup.firstCheckpoint("monday");
+    n1.onDiskCheck =
+        () -> {
+          n1.onDiskCheck = () -> {};
+          n1.store().drop(SavedNode.table(KEY));
+          n1.store().flush();
+        };
+    n1.backup.secondCheckpoint("monday", List.of("n1"), List.of());
+    assertThat(read("monday")).containsOnlyKeys(KEY);
+  }
+
+  private Set<Integer> incompleteRanges(String name) throws IOException {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(backups.resolve(name)), null)) {
+      return cluster.incompleteRanges();
+    }
   }
 }

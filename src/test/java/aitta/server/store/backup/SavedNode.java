@@ -7,6 +7,7 @@ import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.table.RowNames;
@@ -48,6 +49,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
   public volatile List<String> members = List.of("n1", "n2");
   public volatile byte[] settings = new byte[0];
   public volatile boolean diskFull;
+  public volatile boolean isOwner = true;
 
   /** Runs before each check of the disk, which a backup also makes while it writes its file. */
   volatile Runnable onDiskCheck = () -> {};
@@ -172,8 +174,8 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
   }
 
   @Override
-  public boolean holdsHints() {
-    return store.tables().contains(TableId.hints(0));
+  public int raftEpoch(int range) {
+    return isOwner ? 1 : ReplicaView.NO_EPOCH;
   }
 
   @Override

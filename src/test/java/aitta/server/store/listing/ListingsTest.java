@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.VirtualTime;
 import aitta.core.model.NodeId;
 import aitta.core.model.Spread;
+import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.ListEntry;
 import aitta.core.request.ListOutcome;
 import aitta.core.request.ListRequest;
@@ -40,6 +41,8 @@ class ListingsTest {
   private final AtomicInteger asked = new AtomicInteger();
   private final List<NodeId> askedNodes = new CopyOnWriteArrayList<>();
   private Map<NodeId, Long> lacking = Map.of();
+  private ConsistencyLevel r = ConsistencyLevel.ONE;
+  private volatile Map<Integer, Integer> epochs;
   private Peers peers;
 
   @AfterEach
@@ -63,6 +66,7 @@ class ListingsTest {
             SELF,
             clock,
             (from, listRows, deadline, reply) -> {
+              epochs = ((ListingMessage.ListRows) listRows).epochs();
               boolean refuses = asked.getAndIncrement() < refusals;
               reply.tell(
                   new ListingMessage.Rows(
@@ -88,7 +92,7 @@ class ListingsTest {
                     range -> null,
                     request -> null)));
     CompletableFuture<ListOutcome> outcome = new CompletableFuture<>();
-    var request = new ListRequest(ListRequest.Show.KEYS, "", "", 10, 1 << 20, false, timeout);
+    var request = new ListRequest(ListRequest.Show.KEYS, "", "", 10, 1 << 20, false, timeout, r);
     listings.tell(new Listings.Submit(request, DirectRef.of(outcome::complete)));
     return time.get(outcome);
   }
@@ -124,5 +128,14 @@ class ListingsTest {
   void listingFailsImmediatelyIfAllOwnersOfARangeAreDown() {
     assertThat(list(OTHER, 0, LONG)).isInstanceOf(ListOutcome.Incomplete.class);
     assertThat(asked).hasValue(0);
+  }
+
+  @Test
+  void onlyAStrictListingNamesTheEpochOfEachRange() {
+    list(SELF, 0, LONG);
+    assertThat(epochs).isEmpty();
+    r = ConsistencyLevel.QUORUM;
+    list(SELF, 0, LONG);
+    assertThat(epochs).isEqualTo(Map.of(0, 1));
   }
 }

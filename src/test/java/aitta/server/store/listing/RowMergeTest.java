@@ -10,7 +10,9 @@ import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.eventual.replica.table.Completeness;
 import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.state.StateSettings;
@@ -23,10 +25,8 @@ import aitta.server.strong.table.WrittenRaftLog;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
@@ -43,10 +43,14 @@ class RowMergeTest {
   private StateStore store;
   private long seqNr;
   private long counter;
+  private int epoch = 1;
 
   @BeforeEach
   void open() {
     store = StateStore.open(directory, StateSettings.defaults());
+    for (int range = 0; range < 4; range++) {
+      apply(range, RowNames.CAUGHT_UP_IN, new Completeness.CaughtUp("directory", 1).toRow());
+    }
   }
 
   @AfterEach
@@ -84,14 +88,14 @@ class RowMergeTest {
       long nowMillis,
       int maxRows) {
     return RowMerge.list(
-        new EventualListing(store, tables, () -> nowMillis),
+        new EventualListing(store, tables, table -> epoch, () -> nowMillis),
         new StrongListing(strong),
         request,
         maxRows);
   }
 
   private RaftTables logs() {
-    return new RaftTables(store, TableId::log);
+    return new RaftTables(store, TableId::log, range -> 1);
   }
 
   private ListingMessage.Rows list(
@@ -106,7 +110,8 @@ class RowMergeTest {
 
   private static ListingMessage.ListRows listRows(
       ListRequest.Show show, String from, String to, int limit, List<Integer> ranges) {
-    return new ListingMessage.ListRows(9, ranges, from, to, limit, 1 << 20, show, false, false);
+    return new ListingMessage.ListRows(
+        9, ranges, from, to, limit, 1 << 20, show, false, false, Map.of());
   }
 
   private static List<String> names(ListingMessage.Rows rows) {
@@ -122,7 +127,7 @@ class RowMergeTest {
     put(1, "b", "deleted", "deleted");
     put(1, "b", "expired", "expired");
     put(0, "b", "half", "deleted", "v");
-    apply(0, new byte[] {0, 'x'}, new byte[] {1}); // a metadata row, which is not a key
+    apply(0, new byte[] {0, 'i'}, new byte[] {1}); // a metadata row, which is not a key
     ListingMessage.Rows rows = list(ListRequest.Show.KEYS, "", "", 100, 100);
     assertThat(names(rows)).containsExactly("a\0k", "b\0half", "b\0k1", "b\0k2", "b\0k3");
     assertThat(rows.reached()).isEmpty();
@@ -151,16 +156,15 @@ class RowMergeTest {
   void rangeIsReportedAsMissingIfItsTableIsDroppedBeforeTheScan() {
     put(0, "b", "k0", "v");
     put(1, "b", "k1", "v");
-    Set<Integer> asked = new HashSet<>();
+
     ListingMessage.Rows rows =
         merge(
             range -> {
               TableId table = TableId.range(range, 1);
-              if (range == 1 && asked.add(range)) {
+              if (range == 1) {
                 store.drop(table);
-                return table;
               }
-              return range == 1 ? null : table;
+              return table;
             },
             logs(),
             listRows(ListRequest.Show.KEYS, "", "", 9, List.of(0, 1)),
@@ -256,7 +260,7 @@ class RowMergeTest {
     log.append(objects -> {});
     var listRows =
         new ListingMessage.ListRows(
-            9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
+            9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true, Map.of());
     ListingMessage.Rows rows = merge(range -> null, logs(), listRows, NOW, 9);
     assertThat(names(rows)).containsExactly("b\0k");
     assertThat(rows.missing()).isEmpty();
@@ -274,9 +278,9 @@ class RowMergeTest {
         .containsExactly("b\0k");
   }
 
-  /** The replica discards its objects between any two of the listing's accesses to its table. */
+  /** The replica discards its objects just before or after the listing takes its view. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @ValueSource(ints = {0, 1})
   void strongListingHasAllKeysOrReportsTheRangeAsMissing(int accessesBefore) {
     WrittenRaftLog log = new WrittenRaftLog(store, 3);
     log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], 0));
@@ -290,9 +294,14 @@ class RowMergeTest {
           }
           return TableId.log(range);
         };
-    var request = listRows(ListRequest.Show.KEYS, "", "", 9, List.of(3));
+    var request = listRows(ListRequest.Show.KEYS, "", "", 9, List.of(3, 2));
     ListingMessage.Rows rows =
-        merge(range -> TableId.range(range, 1), new RaftTables(store, tables), request, NOW, 9);
+        merge(
+            range -> TableId.range(range, 1),
+            new RaftTables(store, tables, range -> 1),
+            request,
+            NOW,
+            9);
     assertThat(names(rows)).isEqualTo(rows.missing().isEmpty() ? List.of("b\0k") : List.of());
   }
 
@@ -300,13 +309,14 @@ class RowMergeTest {
   void conflictsOfATableThatIsDroppedDuringTheListingAreReportedAsMissing() {
     put(0, "b", "k", "v", "w");
     index(0, "s", "b\0k", "");
+    store.flush();
     TableId first = TableId.range(0, 1);
     IntFunction<TableId> tables =
         range -> {
           if (range == 1) {
             store.drop(first); // Its scan is open by now.
           }
-          return range == 0 && store.mark(first).isEmpty() ? null : TableId.range(range, 1);
+          return TableId.range(range, 1);
         };
     var request = listRows(ListRequest.Show.CONFLICTS, "", "", 9, List.of(0, 1));
     assertThat(merge(tables, logs(), request, NOW, 9).missing()).containsExactly(0);
@@ -315,7 +325,64 @@ class RowMergeTest {
   private List<String> strongKeys(RaftTables logs, long nowMillis) {
     var listRows =
         new ListingMessage.ListRows(
-            9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
+            9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true, Map.of());
     return names(merge(range -> null, logs, listRows, nowMillis, 9));
+  }
+
+  private ListingMessage.Rows sizes(RaftTables logs) {
+    return merge(
+        range -> TableId.range(range, 1),
+        logs,
+        listRows(ListRequest.Show.SIZES, "", "", 9, List.of(0, 1)),
+        NOW,
+        9);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void missingRangeAddsNothingToABucketSize(boolean failsDuringTheMerge) {
+    index(0, "b", "b\0", "\2\7");
+    index(1, "b", "b\0", "\2\7");
+    if (failsDuringTheMerge) {
+      apply(1, new byte[] {0, 'b', 'c', 0}, new byte[] {-1});
+    } else {
+      new WrittenRaftLog(store, 1).appendWhileCopying(objects -> {});
+    }
+    ListingMessage.Rows rows = sizes(logs());
+    assertThat(rows.missing()).containsExactly(1);
+    assertThat(rows.entries().get(0).sizes()).startsWith(2L, 7L);
+  }
+
+  @Test
+  void raftTableThatIsAbsentOrWholeCountsOnlyAsAnOwners() {
+    new WrittenRaftLog(store, 1).append(objects -> {});
+    assertThat(sizes(logs()).missing()).isEmpty();
+    assertThat(sizes(new RaftTables(store, TableId::log, range -> ReplicaView.NO_EPOCH)).missing())
+        .containsExactly(0, 1);
+  }
+
+  @Test
+  void eventualBucketIsListedWhileTheRaftReplicaIsIncomplete() {
+    put(0, "b", "k", "v");
+    new WrittenRaftLog(store, 0).appendWhileCopying(objects -> {});
+    assertThat(list(ListRequest.Show.KEYS, "b\0", "b\1", 9, 9).missing()).doesNotContain(0);
+  }
+
+  @Test
+  void tableThatHasJustLostKeysIsReportedAsMissing() {
+    apply(0, RowNames.LOST_KEYS, new byte[1]);
+    assertThat(list(ListRequest.Show.KEYS, "", "", 9, 9).missing()).contains(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {ReplicaView.NO_EPOCH, 1, 2, 3})
+  void strictListingNeedsAReplicaThatCountsInTheCoordinatorsEpoch(int ofReplica) {
+    epoch = ofReplica;
+    var strict =
+        new ListingMessage.ListRows(
+            9, List.of(0), "b\0", "b\1", 9, 99, ListRequest.Show.KEYS, false, false, Map.of(0, 2));
+    assertThat(merge(range -> TableId.range(range, 1), logs(), strict, NOW, 9).missing())
+        .hasSize(ofReplica == 2 ? 0 : 1);
+    assertThat(list(ListRequest.Show.KEYS, "b\0", "b\1", 9, 9).missing()).doesNotContain(0);
   }
 }

@@ -25,8 +25,8 @@ import aitta.server.strong.table.CommittedRows;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.SavedRaftLog;
 import aitta.server.strong.table.SnapshotChunk;
+import aitta.server.strong.table.SnapshotRows;
 import aitta.server.strong.table.StoredRows;
-import aitta.server.strong.table.StrongLiveReplica;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -202,10 +202,11 @@ class HeldRaftRowsTest {
     Map<Key, Integer> found = new HashMap<>();
     for (int i = 0; i < KEYS; i++) {
       Key key = Key.of("b", "k" + i);
-      new RaftTables(of, range -> TABLE)
-          .find(TABLE.range(), key)
-          .versions()
-          .forEach(version -> found.put(key, Arrays.hashCode(version.value())));
+      try (StoredRows rows = new StoredRows(TABLE, of)) {
+        SavedObjects.find(rows, key)
+            .versions()
+            .forEach(version -> found.put(key, Arrays.hashCode(version.value())));
+      }
     }
     return found;
   }
@@ -232,10 +233,9 @@ class HeldRaftRowsTest {
     writeUntilSomeAreHeld();
     Map<Key, Integer> expected = objects(store);
     Map<Key, Integer> found = new HashMap<>();
-    try (StrongLiveReplica objects =
-        StrongLiveReplica.open(store, TABLE, store.mark(TABLE).orElseThrow(), null)) {
+    try (var view = RaftTables.view(store.scan(TABLE, new byte[0], null), 1)) {
       write(40);
-      SavedObjects.visitAllForJoin(objects, into(found));
+      SavedObjects.visitAllForJoin(new SnapshotRows(view.rows()), into(found));
     }
     assertThat(found).isEqualTo(expected);
   }

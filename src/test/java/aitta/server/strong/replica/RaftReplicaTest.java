@@ -97,7 +97,7 @@ class RaftReplicaTest {
   void reportedRangeSizeIncludesTheObjectsOfAllBuckets() {
     replica.write(Key.of("barn", "rye"), "12", 0);
     replica.write(Key.of("shed", "oats"), "345", 0);
-    RaftTables tables = new RaftTables(system.store(), range -> TABLE);
+    RaftTables tables = new RaftTables(system.store(), range -> TABLE, range -> 1);
     await().until(() -> tables.size(List.of(TABLE.range())), new BucketSize(2, 5, 0)::equals);
   }
 
@@ -237,8 +237,11 @@ class RaftReplicaTest {
     LostRaftLogs lost = lostBy(loss);
     replica = new RaftReplicaUnderTest(system, TABLE, lost, new NodeId("other"));
     await().until(() -> lost.ranges().isEmpty());
-    assertThat(new RaftTables(system.store(), TableId::log).isWhole(RaftReplicaUnderTest.RANGE))
-        .isEqualTo(isWhole);
+    try (var view =
+        new RaftTables(system.store(), TableId::log, range -> 1)
+            .view(RaftReplicaUnderTest.RANGE, new byte[0], null)) {
+      assertThat(view.isComplete()).isEqualTo(isWhole);
+    }
   }
 
   @Test

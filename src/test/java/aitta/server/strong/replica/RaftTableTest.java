@@ -251,7 +251,7 @@ class RaftTableTest {
   @Test
   void rememberedSizeFollowsTheTable() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
-      RaftSizes sizes = new RaftSizes(new RaftTables(store, range -> TABLE));
+      RaftSizes sizes = new RaftSizes(new RaftTables(store, range -> TABLE, range -> 1));
       List<Integer> ranges = List.of(TABLE.range());
       execute(store, TABLE, 1, objects -> enqueue(objects, 1));
       long before = sizes.measure(ranges).bytes();
@@ -276,7 +276,7 @@ class RaftTableTest {
   @Test
   void missingRaftLogMeansAnUnusedRangeOnlyIfNoReconfigurationOrDataLossOccurred() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
-      RaftTables tables = new RaftTables(store, TableId::log);
+      RaftTables tables = new RaftTables(store, TableId::log, range -> 1);
       LostRaftLogs lost = new LostRaftLogs(List.of(2), 1, Loss.SUSPECTED, (ranges, loss) -> {});
       new WrittenRaftLog(store, 1).append(objects -> {});
       assertThat(tables.isUnused(0, 1, lost)).isTrue();

@@ -3,7 +3,10 @@ package aitta.server.cluster.peer.message;
 import aitta.core.request.ListEntry;
 import aitta.core.request.ListRequest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Messages between nodes for listing the keys of a bucket. */
 public final class ListingMessage {
@@ -19,6 +22,8 @@ public final class ListingMessage {
    * @param maxBytes the approximate size limit of the response; one entry is always allowed
    * @param ledOnly if true, the receiver lists only the ranges for which it is the Raft leader, and
    *     the result includes all writes acknowledged before the request
+   * @param epochs for a strict listing, the epoch in which the coordinator collects each range's
+   *     quorum; otherwise empty. Release 2.0.0 ignores it
    */
   public record ListRows(
       long id,
@@ -29,15 +34,22 @@ public final class ListingMessage {
       int maxBytes,
       ListRequest.Show show,
       boolean latest,
-      boolean ledOnly)
+      boolean ledOnly,
+      Map<Integer, Integer> epochs)
       implements PeerMessage.PeerRequest {
     public ListRows {
       ranges = List.copyOf(ranges);
+      epochs = Collections.unmodifiableMap(new TreeMap<>(epochs));
+    }
+
+    /** Returns whether a replica that counts in this epoch may list the range. */
+    public boolean accepts(int range, int epoch) {
+      return epochs.getOrDefault(range, epoch) == epoch;
     }
 
     /** Returns the same request for other ranges. */
     public ListRows of(List<Integer> others) {
-      return new ListRows(id, others, from, to, limit, maxBytes, show, latest, ledOnly);
+      return new ListRows(id, others, from, to, limit, maxBytes, show, latest, ledOnly, epochs);
     }
   }
 

@@ -10,10 +10,10 @@ import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
 import aitta.server.cluster.engine.ListingScan;
 import aitta.server.cluster.engine.ListingSource;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.peer.message.ListingMessage.ListRows;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
-import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +29,14 @@ import org.jspecify.annotations.Nullable;
  * replica actors.
  *
  * @param tables returns the table of a range, or null while the replica must not be listed
+ * @param epochs returns the {@link ReplicaView#epoch} of a table
  * @param millis the wall clock, which determines whether a value has expired
  */
 public record EventualListing(
-    RowStore store, IntFunction<@Nullable TableId> tables, LongSupplier millis)
+    RowStore store,
+    IntFunction<@Nullable TableId> tables,
+    ToIntFunction<TableId> epochs,
+    LongSupplier millis)
     implements ListingSource {
   /** A row name that sorts after all metadata and index rows and before every key row. */
   private static final String FIRST_KEY = "\u0002";
@@ -42,17 +47,33 @@ public record EventualListing(
     if (table == null) {
       return Optional.empty();
     }
-    Scan scan = new Scan(table, request);
-    // Check again, because a table that was dropped just before the scan opened would look empty.
-    if (!table.equals(tables.apply(range))) {
-      scan.close();
-      return Optional.empty();
+    String index =
+        switch (request.show()) {
+          case CONFLICTS -> text(RowNames.CONFLICTS);
+          case SIZES -> text(RowNames.SIZES);
+          default -> "";
+        };
+    int epoch = epochs.applyAsInt(table);
+    return SavedReplicas.view(scan(table, index, request), epoch)
+        .passTo(
+            view ->
+                view.isComplete() && request.accepts(range, view.epoch())
+                    ? new Scan(request, index, view.rows())
+                    : null);
+  }
+
+  private RowScan scan(TableId table, String index, ListRows request) {
+    if (request.show() == Show.HASHED) {
+      byte[] end = bytes(ListRequest.prefixEnd(request.to()));
+      return new LeafScan(store, table, bytes(request.from()), bytes(request.to()), end);
     }
-    return Optional.of(scan);
+    String from = request.from().compareTo(FIRST_KEY) < 0 ? FIRST_KEY : request.from();
+    byte[] end = index.isEmpty() ? null : RowNames.endOf(bytes(index));
+    return store.scan(
+        table, bytes(index + from), request.to().isEmpty() ? end : bytes(index + request.to()));
   }
 
   private final class Scan implements ListingScan {
-    private final TableId table;
     private final ListRows request;
     // The prefix of the index being scanned, or empty when scanning key rows.
     private final String index;
@@ -61,28 +82,10 @@ public record EventualListing(
     private @Nullable String name;
     private long bytesRead;
 
-    Scan(TableId table, ListRows request) {
-      this.table = table;
+    Scan(ListRows request, String index, RowScan rows) {
       this.request = request;
-      this.index =
-          switch (request.show()) {
-            case CONFLICTS -> text(RowNames.CONFLICTS);
-            case SIZES -> text(RowNames.SIZES);
-            default -> "";
-          };
-      this.rows = request.show() == Show.HASHED ? inHashOrder() : inNameOrder();
-    }
-
-    private RowScan inHashOrder() {
-      byte[] behind = bytes(ListRequest.prefixEnd(request.to()));
-      return new LeafScan(store, table, bytes(request.from()), bytes(request.to()), behind);
-    }
-
-    private RowScan inNameOrder() {
-      String from = request.from().compareTo(FIRST_KEY) < 0 ? FIRST_KEY : request.from();
-      byte[] end = index.isEmpty() ? null : RowNames.endOf(bytes(index));
-      return store.scan(
-          table, bytes(index + from), request.to().isEmpty() ? end : bytes(index + request.to()));
+      this.index = index;
+      this.rows = rows;
     }
 
     @Override
@@ -105,12 +108,9 @@ public record EventualListing(
       Objects.requireNonNull(name);
       boolean conflictsOnly = request.show() == Show.CONFLICTS;
       // Even a listing of names needs the value, because the key may be deleted.
-      byte[] stored = conflictsOnly ? store.get(table, bytes(name)) : rows.value();
+      byte[] stored = conflictsOnly ? rows.get(bytes(name)) : rows.value();
       if (stored == null || stored.length == 0) {
-        if (!table.equals(tables.apply(table.range()))) {
-          throw new StorageException(table + " was dropped during a listing", null);
-        }
-        return null; // The key was garbage-collected after the scan began.
+        return null;
       }
       bytesRead += stored.length;
       Siblings siblings = SiblingsFormat.decode(stored);

@@ -4,8 +4,10 @@ import aitta.core.request.ListRequest;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans key rows in the order of the Merkle tree's leaves, which is the order of the keys' hashes.
@@ -16,8 +18,6 @@ public final class LeafScan implements RowScan {
   private static final int LEAF_AT = RowNames.leafIndexRow().length;
   private static final int ROW_AT = LEAF_AT + ListRequest.LEAF;
 
-  private final RowStore store;
-  private final TableId table;
   private final byte[] lowerBound;
   private final byte[] upperBound;
   private final RowScan scan;
@@ -31,8 +31,7 @@ public final class LeafScan implements RowScan {
    */
   public LeafScan(
       RowStore store, TableId table, byte[] from, byte[] lowerBound, byte[] upperBound) {
-    this.store = store;
-    this.table = table;
+
     this.lowerBound = lowerBound;
     this.upperBound = upperBound;
     byte[] listed = RowNames.leafIndexRow();
@@ -69,20 +68,27 @@ public final class LeafScan implements RowScan {
   }
 
   @Override
+  public TableMark mark() {
+    return scan.mark();
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] row) {
+    return scan.get(row);
+  }
+
+  @Override
   public byte[] row() {
     byte[] row = scan.row();
     return Arrays.copyOfRange(row, LEAF_AT, row.length);
   }
 
-  /**
-   * Returns the value of the current key's row, which is empty if the key was deleted after the
-   * scan began.
-   */
+  /** Returns the value of the current key's row, or an empty array if there is none. */
   @Override
   public byte[] value() {
     byte[] row = scan.row();
     return Objects.requireNonNullElse(
-        store.get(table, Arrays.copyOfRange(row, ROW_AT, row.length)), new byte[0]);
+        scan.get(Arrays.copyOfRange(row, ROW_AT, row.length)), new byte[0]);
   }
 
   @Override

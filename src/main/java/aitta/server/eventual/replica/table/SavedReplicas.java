@@ -3,19 +3,27 @@ package aitta.server.eventual.replica.table;
 import aitta.core.feed.FeedPosition;
 import aitta.core.feed.KnownFeedPositions;
 import aitta.server.cluster.engine.ChangedRows;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.persistence.state.table.RowScan;
-import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
-import aitta.server.persistence.state.table.TableRows;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a replica's table directly, without its actor. Backups use this class. */
+/** Reads a replica's table directly, without its actor. Listings and backups use this class. */
 public final class SavedReplicas {
   private SavedReplicas() {}
+
+  /** Returns a view that is complete if the replica had caught up and has lost no keys since. */
+  public static ReplicaView view(RowScan snapshot, int epoch) {
+    return ReplicaView.of(
+        snapshot,
+        epoch,
+        rows ->
+            Completeness.ofRow(rows.get(RowNames.CAUGHT_UP_IN)) instanceof Completeness.CaughtUp
+                && rows.get(RowNames.LOST_KEYS) == null);
+  }
 
   /**
    * Returns the keys that round {@code number} of tombstone garbage collection removed, or an empty
@@ -28,13 +36,9 @@ public final class SavedReplicas {
     return round.number() == number ? round.keys() : List.of();
   }
 
-  /**
-   * Returns the change feed position after the last change in a replica's table.
-   *
-   * @param mark the table's last applied sequence number
-   */
-  public static FeedPosition placeOf(TableRows state, TableId table, TableMark mark) {
-    return places(state, table).end(FeedPosition.firstNumberAfter(mark.seqNr()));
+  /** Returns the change feed position after the last change in a replica's table. */
+  public static FeedPosition placeOf(RowScan rows) {
+    return places(rows).end(FeedPosition.firstNumberAfter(rows.mark().seqNr()));
   }
 
   /**
@@ -48,9 +52,8 @@ public final class SavedReplicas {
    *     table
    */
   public static @Nullable Iterable<byte[]> changedSince(
-      FeedPosition after, TableRows state, TableId table, RowScan rows, long keys) {
-    long from =
-        places(state, table).survivingChangeNumber(after.start(), after.number(), Long.MAX_VALUE);
+      FeedPosition after, RowScan rows, long keys) {
+    long from = places(rows).survivingChangeNumber(after.start(), after.number(), Long.MAX_VALUE);
     return from < 0 ? null : ChangedRows.of(names -> listChanges(rows, from, names), keys);
   }
 
@@ -66,7 +69,7 @@ public final class SavedReplicas {
     }
   }
 
-  private static KnownFeedPositions places(TableRows state, TableId table) {
-    return KnownFeedPositions.decode(state.get(table, RowNames.PLACES));
+  private static KnownFeedPositions places(RowScan rows) {
+    return KnownFeedPositions.decode(rows.get(RowNames.PLACES));
   }
 }

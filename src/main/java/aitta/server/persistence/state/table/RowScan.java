@@ -49,18 +49,18 @@ public interface RowScan extends AutoCloseable {
 
   /**
    * Returns the value that any row had when the scan was opened, or null if it did not exist. This
-   * may move the scan, so call {@link #seek} before iterating further.
+   * does not move the scan.
    */
-  default byte @Nullable [] get(byte[] row) {
-    seek(row);
-    return next() && Arrays.equals(row(), row) ? value() : null;
-  }
+  byte @Nullable [] get(byte[] row);
 
   /**
    * Releases the scan's memory until its next use. The scan still shows the rows as they were when
    * it was opened. Call {@link #seek} before iterating further.
    */
   default void suspend() {}
+
+  /** Returns the table's mark when the scan was opened, or {@link TableMark#NONE}. */
+  TableMark mark();
 
   /** Returns the key of the current row. */
   byte[] row();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * store.
  */
 public sealed class StorageException extends RuntimeException implements ExplainedFailure
-    permits CorruptionException, DiskFullException, StoreClosedException {
+    permits CorruptionException, DiskFullException, StoreClosedException, TableDroppedException {
 
   public StorageException(String message, @Nullable Throwable cause) {
     super(message, cause);

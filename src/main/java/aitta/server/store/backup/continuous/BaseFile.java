@@ -3,6 +3,7 @@ package aitta.server.store.backup.continuous;
 import aitta.core.codec.MalformedException;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.eventual.hint.SavedHints;
 import aitta.server.eventual.replica.RangeReplicaSerializer;
@@ -26,6 +27,7 @@ import aitta.server.store.backup.format.SavedReplica;
 import aitta.server.store.backup.format.SavedRounds;
 import aitta.server.store.backup.format.SavedRows;
 import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.SavedRaftLog;
 import aitta.server.strong.table.StrongRowNames;
 import java.io.IOException;
@@ -33,10 +35,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 import org.apache.commons.io.function.IORunnable;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +52,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BaseFile {
   private static final int ROWS_PER_REPORT = 64;
+
+  /**
+   * A RocksDB checkpoint of a node.
+   *
+   * @param raftEpochs returns the {@link ReplicaView#epoch} that a range's Raft replica had then
+   */
+  public record Checkpoint(Path path, IntUnaryOperator raftEpochs) {}
 
   private record RangeTable(CheckpointReader state, TableId id, TableMark mark) {
     SavedReplica replica(TableScan scan) {
@@ -95,21 +107,31 @@ public final class BaseFile {
    * @throws BackupDamagedException if a checkpoint cannot be read
    */
   public static long write(
-      List<Path> checkpoints,
+      List<Checkpoint> checkpoints,
       Manifest manifest,
       ClusterSecrets secrets,
       BackupStorage folder,
       IORunnable progress)
       throws IOException {
-    Path parent = checkpoints.get(0).getParent();
+    Path parent = checkpoints.get(0).path().getParent();
     List<CheckpointReader> states = new ArrayList<>();
     try {
-      checkpoints.forEach(path -> states.add(CheckpointReader.open(path)));
+      checkpoints.forEach(one -> states.add(CheckpointReader.open(one.path())));
       // Damage could hide a whole table. Any other damage shows when its rows are read.
       states.forEach(CheckpointReader::verifyMarks);
       Map<Integer, SavedRaftLog> logs = bestLogs(states);
+      Set<Integer> owned = authoritativeRanges(checkpoints, states);
+      // An empty log does not show that its range has ever been used.
+      logs.values()
+          .removeIf(
+              log -> !owned.contains(log.range()) && log.isWhole() && log.last().index() == 0);
+      List<SavedPosition> partial =
+          logs.keySet().stream()
+              .filter(range -> !owned.contains(range))
+              .map(range -> SavedPosition.partial(SavedPosition.part(range, true), null))
+              .toList();
       List<LogEnd> ends = logs.values().stream().map(BaseFile::end).toList();
-      var header = new IncrementHeader(manifest, secrets, new Contents(List.of(), true, ends));
+      var header = new IncrementHeader(manifest, secrets, new Contents(partial, true, ends));
       try (IncrementWriter writer = new IncrementWriter(folder, header)) {
         new BaseFile(writer, progress).writeRanges(manifest.ranges(), states, logs);
         return writer.finish();
@@ -122,6 +144,24 @@ public final class BaseFile {
     } finally {
       states.forEach(CheckpointReader::close);
     }
+  }
+
+  /** Returns the ranges of which a checkpoint has the complete Raft replica of an owner. */
+  private static Set<Integer> authoritativeRanges(
+      List<Checkpoint> checkpoints, List<CheckpointReader> states) {
+    Set<Integer> ranges = new HashSet<>();
+    for (int i = 0; i < states.size(); i++) {
+      for (TableId table : states.get(i).newest(TableId.RAFT_LOG).keySet()) {
+        int epoch = checkpoints.get(i).raftEpochs().applyAsInt(table.range());
+        try (ReplicaView view =
+            RaftTables.view(states.get(i).scan(table, new byte[0], null), epoch)) {
+          if (view.isAuthoritative()) {
+            ranges.add(table.range());
+          }
+        }
+      }
+    }
+    return ranges;
   }
 
   /** Returns the most up-to-date Raft log of each range. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -84,6 +85,8 @@ public final class ContinuousBackup implements AutoCloseable {
 
   /** The node's data, as a continuous backup reads it. */
   public interface Source extends NodeData {
+    Set<TableId> tables();
+
     SortedMap<TableId, TableMark> marks();
 
     RowStore rows();

@@ -19,7 +19,7 @@ record IncrementHeader(Manifest manifest, ClusterSecrets secrets, Contents conte
    * Describes the data in the file.
    *
    * @param places how far each replica has been backed up; the next incremental backup continues
-   *     from there
+   *     from there. A one-time backup lists only its partial Raft replicas
    * @param isOneTime whether the file is a one-time backup, which no other file follows
    * @param logs how current the strong data of each range is; empty in a continuous backup
    */

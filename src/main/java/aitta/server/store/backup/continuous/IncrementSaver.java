@@ -294,7 +294,11 @@ final class IncrementSaver {
           changes.add(change);
         }
       }
-      if (changes.isEmpty() && hasBase && isSoonAfterLastFile(now) && isHeaderCurrent()) {
+      if (changes.isEmpty()
+          && partialParts(next).equals(partialParts(before))
+          && hasBase
+          && isSoonAfterLastFile(now)
+          && isHeaderCurrent()) {
         mark(begun);
         bytes = 0;
       } else {
@@ -308,6 +312,13 @@ final class IncrementSaver {
     } finally {
       snapshots.close();
     }
+  }
+
+  private static List<Integer> partialParts(Map<Integer, SavedPosition> places) {
+    return places.values().stream()
+        .filter(SavedPosition::isPartial)
+        .map(SavedPosition::part)
+        .toList();
   }
 
   /** See {@link OpenSnapshots#closeIfStalled}. Any thread may call this method. */
@@ -348,6 +359,9 @@ final class IncrementSaver {
    * garbage collection may have removed keys whose deletion no backup file records.
    */
   private static @Nullable Change change(LiveReplica replica, @Nullable SavedPosition saved) {
+    if (!replica.isReadable()) {
+      return null;
+    }
     SavedPosition now = replica.position();
     boolean isNew =
         saved == null || saved.taken() != now.taken() || saved.collections() > now.collections();
@@ -356,10 +370,7 @@ final class IncrementSaver {
     List<DeadKey> forgotten = rounds.keysOf(now.collections());
     boolean isWhole = isNew || !rounds.hasAllAfter(savedRound);
     Iterable<byte[]> names = isWhole ? null : replica.changedSince(Objects.requireNonNull(saved));
-    if (names != null
-        && !names.iterator().hasNext()
-        && forgotten.isEmpty()
-        && Objects.requireNonNull(saved).isPartial() == now.isPartial()) {
+    if (names != null && !names.iterator().hasNext() && forgotten.isEmpty()) {
       return null;
     }
     long state = SavedPosition.isStrong(now.part()) ? now.next() : now.collections();

@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +141,18 @@ public final class IncrementShare implements AutoCloseable {
    */
   public List<LogEnd> logs() {
     return chain.header().contents().logs();
+  }
+
+  /**
+   * Returns, for each range with a Raft replica, whether it was saved as an owner's complete copy.
+   */
+  public Map<Integer, Boolean> strongRanges() {
+    Map<Integer, Boolean> ranges = new HashMap<>();
+    logs().forEach(log -> ranges.put(log.range(), log.isWhole()));
+    chain.header().places().stream()
+        .filter(saved -> SavedPosition.isStrong(saved.part()))
+        .forEach(saved -> ranges.put(saved.part() / 2, !saved.isPartial()));
+    return ranges;
   }
 
   /**

@@ -1,19 +1,23 @@
 package aitta.server.store.backup.continuous;
 
 import aitta.server.cluster.engine.LiveReplica;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.eventual.replica.EventualLiveReplica;
+import aitta.server.eventual.replica.table.SavedReplicas;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableDroppedException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.NodeIdentity;
+import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.StrongLiveReplica;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -42,18 +46,11 @@ record StoredReplicas(ContinuousBackup.Source node, NodeIdentity identity, Strin
 
   @Override
   public List<LiveReplica> changed(Map<Integer, SavedPosition> saved) {
-    Map<TableId, TableMark> marks = node.marks();
+
     List<LiveReplica> changed = new ArrayList<>();
     try {
-      tables(marks.keySet())
-          .forEach(
-              (part, table) -> {
-                TableMark mark = Objects.requireNonNull(marks.get(table));
-                LiveReplica replica = openUnlessDropped(table, mark, saved.get(part));
-                if (replica != null) {
-                  changed.add(replica);
-                }
-              });
+      tables(node.marks().keySet())
+          .forEach((part, table) -> open(table, saved.get(part)).ifPresent(changed::add));
       return changed;
     } catch (RuntimeException e) {
       changed.forEach(LiveReplica::close);
@@ -61,37 +58,19 @@ record StoredReplicas(ContinuousBackup.Source node, NodeIdentity identity, Strin
     }
   }
 
-  /**
-   * Opens a table, which a handoff can drop at any moment. Its mark would then describe rows that
-   * are gone. A dropped table never returns, so the snapshot is intact if the table still exists
-   * afterwards.
-   */
-  private @Nullable LiveReplica openUnlessDropped(
-      TableId table, TableMark mark, @Nullable SavedPosition saved) {
-    LiveReplica replica;
+  private Optional<LiveReplica> open(TableId table, @Nullable SavedPosition saved) {
+    boolean isStrong = table.kind() == TableId.RAFT_LOG;
+    // A restore merges all eventual replicas, so it does not matter which of them are owners.
+    int epoch = isStrong ? node.raftEpoch(table.range()) : ReplicaView.NO_EPOCH;
+    RowScan rows = node.rows().scan(table, new byte[0], null);
     try {
-      replica = open(table, mark, saved);
-    } catch (RuntimeException e) {
-      if (isDropped(table)) {
-        return null;
-      }
-      throw e;
+      return isStrong
+          ? RaftTables.view(rows, epoch).passTo(view -> StrongLiveReplica.open(table, view, saved))
+          : SavedReplicas.view(rows, epoch)
+              .passTo(view -> EventualLiveReplica.open(table, view, saved));
+    } catch (TableDroppedException e) {
+      return Optional.empty(); // Its keys have moved to another table, which is backed up instead.
     }
-    if (replica != null && isDropped(table)) {
-      replica.close();
-      return null;
-    }
-    return replica;
-  }
-
-  private boolean isDropped(TableId table) {
-    return node.rows().mark(table).isEmpty();
-  }
-
-  private @Nullable LiveReplica open(TableId table, TableMark mark, @Nullable SavedPosition saved) {
-    return table.kind() == TableId.RAFT_LOG
-        ? StrongLiveReplica.open(node.rows(), table, mark, saved)
-        : EventualLiveReplica.open(node.rows(), table, mark, saved);
   }
 
   @Override

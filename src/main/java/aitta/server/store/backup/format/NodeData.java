@@ -1,12 +1,13 @@
 package aitta.server.store.backup.format;
 
 import aitta.core.codec.FeatureLevel;
-import aitta.server.persistence.state.table.TableId;
-import java.util.Set;
 
 /** What both kinds of backup need to know about a running node. */
 public interface NodeData {
-  Set<TableId> tables();
+  /**
+   * Returns the {@link aitta.server.cluster.engine.ReplicaView#epoch} of a range's Raft replica.
+   */
+  int raftEpoch(int range);
 
   ClusterSecrets secrets();
 

@@ -6,7 +6,6 @@ import aitta.api.BackupReport.State;
 import aitta.core.model.BoundedMap;
 import aitta.core.model.ExplainedFailure;
 import aitta.server.persistence.state.directory.TemporaryCheckpoints;
-import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.continuous.BaseFile;
 import aitta.server.store.backup.continuous.StoredShare;
 import aitta.server.store.backup.format.BackupHistory;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.commons.io.function.IORunnable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,9 +60,6 @@ public final class NodeBackup {
      */
     Path checkpoint();
 
-    /** Returns whether this node stores hints for other nodes. */
-    boolean holdsHints();
-
     /** Reports why a step has failed, which may be corruption in the files of a checkpoint. */
     default void failed(Throwable failure) {}
   }
@@ -86,10 +83,8 @@ public final class NodeBackup {
     final BackupStorage folder;
     final Instant started;
     volatile long progressMillis;
-    // Only the thread that has marked the backup as busy uses the remaining fields.
-    final List<Path> checkpoints = new ArrayList<>(); // Newest first.
-    Set<TableId> tables = Set.of();
-    boolean hints;
+    // Only the thread that has marked the backup as busy uses the checkpoints.
+    final List<BaseFile.Checkpoint> checkpoints = new ArrayList<>(); // Newest first.
 
     Running(String name, BackupStorage folder, Instant started) {
       this.name = name;
@@ -228,9 +223,7 @@ public final class NodeBackup {
         mine,
         () -> {
           source.history().oneTimeStarted(name);
-          mine.tables = Set.copyOf(source.tables());
-          mine.hints = source.holdsHints();
-          mine.checkpoints.add(source.checkpoint());
+          mine.checkpoints.add(checkpoint());
           leave(mine);
         });
   }
@@ -247,10 +240,7 @@ public final class NodeBackup {
     work(
         mine,
         () -> {
-          mine.checkpoints.add(0, source.checkpoint());
-          if (!mine.hints && source.tables().containsAll(mine.tables)) {
-            deleteCheckpoints(mine, 1);
-          }
+          mine.checkpoints.add(0, checkpoint());
           Manifest manifest =
               identity.manifest(
                   name,
@@ -260,7 +250,7 @@ public final class NodeBackup {
                   BaseFile.name(mine.started),
                   source.level());
           long bytes = write(mine, manifest);
-          deleteCheckpoints(mine, 0);
+          deleteCheckpoints(mine);
           if (missing.isEmpty()) {
             source.history().oneTimeCompleted(mine.started);
           }
@@ -283,10 +273,15 @@ public final class NodeBackup {
     return BaseFile.write(mine.checkpoints, manifest, source.secrets(), mine.folder, progress);
   }
 
-  /** Deletes a backup's checkpoints, except for the newest {@code kept} ones. */
-  private static void deleteCheckpoints(Running mine, int kept) {
-    while (mine.checkpoints.size() > kept) {
-      TemporaryCheckpoints.delete(mine.checkpoints.remove(kept));
+  private BaseFile.Checkpoint checkpoint() {
+    List<Integer> epochs =
+        IntStream.range(0, identity.ranges()).mapToObj(source::raftEpoch).toList();
+    return new BaseFile.Checkpoint(source.checkpoint(), epochs::get);
+  }
+
+  private static void deleteCheckpoints(Running mine) {
+    while (!mine.checkpoints.isEmpty()) {
+      TemporaryCheckpoints.delete(mine.checkpoints.remove(0).path());
     }
   }
 
@@ -504,7 +499,7 @@ public final class NodeBackup {
   }
 
   private void discard(Running mine) {
-    deleteCheckpoints(mine, 0);
+    deleteCheckpoints(mine);
     synchronized (this) {
       busy.remove(mine.name);
     }

@@ -231,15 +231,20 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the ranges for which the backup has no complete copy of the strong buckets, because
-   * every backed-up replica was still receiving a Raft snapshot.
+   * Returns the ranges for which no owner has saved a complete copy of the strong buckets. Any
+   * other copy is restored, but may be outdated.
    */
   public Set<Integer> incompleteRanges() {
-    List<LogEnd> logs = shares.stream().flatMap(share -> share.logs().stream()).toList();
-    Set<Integer> ranges = new TreeSet<>();
-    logs.forEach(log -> ranges.add(log.range()));
-    logs.stream().filter(LogEnd::isWhole).forEach(log -> ranges.remove(log.range()));
-    return ranges;
+    Map<Integer, Boolean> isComplete = new TreeMap<>();
+    for (IncrementShare share : shares) {
+      if (!hasLeft(share.manifest().node())) {
+        share
+            .strongRanges()
+            .forEach((range, saved) -> isComplete.merge(range, saved, Boolean::logicalOr));
+      }
+    }
+    isComplete.values().removeIf(saved -> saved);
+    return isComplete.keySet();
   }
 
   /** Returns the keys that sign context tokens, with the current signing key first. */

@@ -73,7 +73,12 @@ class GoldenBackupTest {
                 BaseFile.name(Instant.EPOCH),
                 FeatureLevel.SECOND);
     ClusterSecrets secrets = new ClusterSecrets(List.of(new byte[16]), new byte[0]);
-    BaseFile.write(List.of(state), manifest, secrets, new DirectoryStorage(home), () -> {});
+    BaseFile.write(
+        List.of(new BaseFile.Checkpoint(state, range -> 1)),
+        manifest,
+        secrets,
+        new DirectoryStorage(home),
+        () -> {});
     assertHasAllValues(home);
   }
 

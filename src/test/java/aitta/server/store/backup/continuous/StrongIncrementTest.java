@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -264,5 +265,53 @@ class StrongIncrementTest {
     }
     assertThat(warnings).isEmpty();
     return found;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void rangeIsIncompleteUntilAnOwnerHasSavedACompleteCopy(boolean isOwner, boolean wasSaved)
+      throws IOException {
+    Instant now = Instant.parse("2026-12-21T10:00:00Z");
+    try (SavedNode node = new SavedNode(home, home, "n1", Clock.systemUTC())) {
+      WrittenRaftLog log = new WrittenRaftLog(node.store(), RANGE);
+      write(log, "old", 2);
+      if (wasSaved) {
+        save(node, now);
+      }
+      node.isOwner = isOwner;
+      if (isOwner) {
+        log.appendWhileCopying(store -> {});
+      }
+      save(node, now.plusSeconds(60));
+      assertThat(incompleteRanges()).containsExactly(RANGE);
+      assertThat(restored(null)).hasSize(wasSaved || !isOwner ? 2 : 0);
+
+      node.isOwner = true;
+      write(log, "new", 2);
+      save(node, now.plusSeconds(120));
+    }
+    assertThat(incompleteRanges()).isEmpty();
+    assertThat(restored(null)).isEqualTo(objects);
+  }
+
+  @Test
+  void savedPositionDescribesTheSavedRows() throws IOException {
+    Instant now = Instant.parse("2026-12-21T10:00:00Z");
+    try (SavedNode n1 = new SavedNode(home, home, "n1", Clock.systemUTC());
+        SavedNode n2 = new SavedNode(home, home, "n2", Clock.systemUTC())) {
+      write(new WrittenRaftLog(n2.store(), RANGE), "key", 3);
+      save(n2, now);
+      WrittenRaftLog log = new WrittenRaftLog(n1.store(), RANGE);
+      write(log, "key", 1);
+      n1.afterListing = () -> write(log, "key", 5);
+      save(n1, now);
+    }
+    assertThat(restored(now)).isEqualTo(objects);
+  }
+
+  private Set<Integer> incompleteRanges() throws IOException {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home.resolve("b")), null)) {
+      return cluster.incompleteRanges();
+    }
   }
 }

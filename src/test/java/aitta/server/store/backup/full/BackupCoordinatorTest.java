@@ -10,7 +10,6 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlRequests;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
-import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.ClusterSecrets;
@@ -115,18 +114,13 @@ class BackupCoordinatorTest {
     }
 
     @Override
-    public Set<TableId> tables() {
-      return Set.of();
-    }
-
-    @Override
     public FeatureLevel level() {
       return FeatureLevel.SECOND;
     }
 
     @Override
-    public boolean holdsHints() {
-      return false;
+    public int raftEpoch(int range) {
+      return 1;
     }
 
     @Override
