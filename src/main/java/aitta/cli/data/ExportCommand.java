@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
       "Export a bucket to a file or to standard output.",
       "After a failure, run the same command again to resume the export.",
       "The export contains every key that exists for its whole duration. Keys that are"
-          + " created or deleted meanwhile may be missing."
+          + " created or deleted meanwhile may be missing.",
+      "The export fails unless a majority of the owners of every range is up to date."
     })
 public final class ExportCommand extends ClientSubcommand {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
@@ -66,6 +67,13 @@ public final class ExportCommand extends ClientSubcommand {
 
   @Option(names = "--verify", description = "Read the file back and compare it with the cluster.")
   private boolean verify;
+
+  @Option(
+      names = "--partial",
+      description =
+          "In an emergency, export from a single owner of each range. Keys of an eventual bucket"
+              + " may then be missing or outdated.")
+  private boolean partial;
 
   @Option(names = "--restart", description = "Start over, and overwrite an earlier export.")
   private boolean restart;
@@ -112,13 +120,19 @@ public final class ExportCommand extends ClientSubcommand {
       throw usageError(
           "export does not compress its output; omit FILE and use a pipe: | gzip > " + file);
     }
+    if (partial && (verify || dataDir != null)) {
+      throw usageError("--partial cannot be combined with --verify or --data-dir");
+    }
     if (dataDir != null) {
       if (target == null || checkpoint != null) {
         throw usageError("--data-dir needs a FILE, and cannot be combined with --checkpoint");
       }
       return exportDirectory(client, form, begin, bar);
     }
-    Export export = new Export(client, validBucket(bucket), form, begin, bar);
+    Export export = new Export(client, validBucket(bucket), form, begin, partial, bar);
+    if (partial) {
+      printNotice("aitta: with --partial, keys may be missing or outdated");
+    }
     if (target == null) {
       if (verify) {
         throw usageError("--verify needs a FILE to read back");

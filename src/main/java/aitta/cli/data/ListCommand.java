@@ -53,6 +53,11 @@ public final class ListCommand extends ClientSubcommand {
       description = "Also show size, type, timestamps and ETag, with one line per sibling.")
   private boolean isLong;
 
+  @Option(
+      names = "--strict",
+      description = "List from a majority of the owners of every range, or fail.")
+  private boolean strict;
+
   @Mixin private KeyNames names;
 
   @Override
@@ -67,7 +72,7 @@ public final class ListCommand extends ClientSubcommand {
             isLong ? Include.META : Include.KEYS,
             (int) Math.max(1, Math.min(limit, PAGE)),
             null,
-            false);
+            strict);
     // By default, plain key names are printed without a heading, which a shell script would mistake
     // for a key.
     Printer printer = printer(isLong ? OutputFormat.TABLE : OutputFormat.RAW);

@@ -4,7 +4,9 @@ import aitta.api.ProblemType;
 import aitta.api.text.KeyText;
 import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
+import aitta.client.BatchOptions;
 import aitta.client.BatchResult;
+import aitta.client.ReadOptions;
 import aitta.client.ReadResult;
 import aitta.client.error.AittaException;
 import aitta.client.error.RefusedException;
@@ -15,6 +17,12 @@ import java.util.List;
 
 /** Reads many keys with as few requests as possible. */
 final class BulkReader {
+  /** Sees every write that a majority of the owners has, whatever the bucket's defaults are. */
+  static final ReadOptions STRICT = ReadOptions.DEFAULT.r("quorum").strictly();
+
+  /** Accepts the response of any one replica. */
+  static final ReadOptions ANY = new ReadOptions("one", false, null);
+
   private BulkReader() {}
 
   /**
@@ -24,10 +32,10 @@ final class BulkReader {
    * @throws TransferException if one key fails
    * @throws AittaException if a whole request fails
    */
-  static List<ReadResult> read(AittaClient client, List<Key> keys) {
+  static List<ReadResult> read(AittaClient client, List<Key> keys, ReadOptions options) {
     if (keys.size() > 1) {
       try {
-        List<BatchResult> results = client.batch(keys.stream().map(BatchOperation::get).toList());
+        List<BatchResult> results = batch(client, keys, options);
         if (results.stream().noneMatch(BulkReader::isTooLarge)) {
           return results(keys, results);
         }
@@ -37,7 +45,7 @@ final class BulkReader {
         }
       }
     }
-    return keys.stream().map(key -> one(client, key)).toList();
+    return keys.stream().map(key -> one(client, key, options)).toList();
   }
 
   /**
@@ -49,10 +57,16 @@ final class BulkReader {
     return key.isPart() && (!key.partKind().isField() || FieldNames.isLong(key.part()));
   }
 
-  private static ReadResult one(AittaClient client, Key key) {
+  private static List<BatchResult> batch(AittaClient client, List<Key> keys, ReadOptions options) {
+    return client.batch(
+        keys.stream().map(BatchOperation::get).toList(),
+        new BatchOptions(options.r(), null, options.strict(), null));
+  }
+
+  private static ReadResult one(AittaClient client, Key key, ReadOptions options) {
     return needsBatch(key)
-        ? results(List.of(key), client.batch(List.of(BatchOperation.get(key)))).get(0)
-        : client.get(key);
+        ? results(List.of(key), batch(client, List.of(key), options)).get(0)
+        : client.get(key, options);
   }
 
   private static List<ReadResult> results(List<Key> keys, List<BatchResult> results) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The progress of an import or export, which is saved in a file so that an interrupted transfer can
  * resume.
  *
- * @param verb {@code import} or {@code export}
+ * @param verb {@code import}, {@code export} or {@code partial export}
  * @param cluster the id of the cluster
  * @param prefix the percent-encoded prefix of the exported keys, or null if all keys are exported
  * @param items the number of items from the start of the transfer that have all been transferred
@@ -53,9 +53,12 @@ public record Checkpoint(
     Transfers.replace(file, Json.bytes(this));
   }
 
-  /** Returns whether this checkpoint and {@code other} belong to the same transfer. */
+  /**
+   * Returns whether the transfer of {@code other} may resume from this checkpoint. A partial export
+   * may continue a strict one, but a strict export must not build on a file that may lack keys.
+   */
   boolean isSameTransfer(Checkpoint other) {
-    return verb.equals(other.verb)
+    return (verb.equals(other.verb) || other.verb.equals("partial " + verb))
         && Objects.equals(cluster, other.cluster)
         && bucket.equals(other.bucket)
         && format == other.format

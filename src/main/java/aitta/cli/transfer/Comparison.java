@@ -1,6 +1,7 @@
 package aitta.cli.transfer;
 
 import aitta.client.AittaClient;
+import aitta.client.ReadOptions;
 import aitta.client.ReadResult;
 import aitta.client.Value;
 import aitta.core.model.Key;
@@ -42,9 +43,11 @@ public final class Comparison {
   }
 
   /** Compares all remaining items from {@code reader} with the cluster, and reports each batch. */
-  void run(ItemReader reader, IOConsumer<List<Item>> watcher) throws IOException {
+  void run(ItemReader reader, ReadOptions reads, IOConsumer<List<Item>> watcher)
+      throws IOException {
     OrderedPipeline<Item, List<Item>> batches =
-        new OrderedPipeline<>(items -> OrderedPipeline.inBackground(() -> of(items)), watcher);
+        new OrderedPipeline<>(
+            items -> OrderedPipeline.inBackground(() -> of(items, reads)), watcher);
     for (Item item = reader.read(); item != null; item = reader.read()) {
       batches.add(item, item.size());
     }
@@ -52,10 +55,10 @@ public final class Comparison {
   }
 
   /** Compares a batch of items, records the differences, and returns the same items. */
-  List<Item> of(List<Item> items) {
+  List<Item> of(List<Item> items, ReadOptions reads) {
     List<Key> keys = items.stream().map(item -> item.in(bucket)).toList();
     Instant now = Instant.now();
-    List<ReadResult> results = BulkReader.read(client, keys);
+    List<ReadResult> results = BulkReader.read(client, keys, reads);
     for (int i = 0; i < results.size(); i++) {
       compare(items.get(i), results.get(i), now);
     }

@@ -52,6 +52,7 @@ public final class Export {
   private final String bucket;
   private final Format format;
   private final byte @Nullable [] prefix;
+  private final boolean isPartial;
   private final ProgressBar bar;
   private @Nullable String cluster;
   private @Nullable Checkpoint done;
@@ -61,12 +62,23 @@ public final class Export {
       // immediately.
       System.nanoTime() - CHECKPOINT_INTERVAL_NANOS;
 
+  /**
+   * Creates an export.
+   *
+   * @param isPartial whether one replica of each range suffices, instead of a strict quorum
+   */
   public Export(
-      AittaClient client, String bucket, Format format, byte @Nullable [] prefix, ProgressBar bar) {
+      AittaClient client,
+      String bucket,
+      Format format,
+      byte @Nullable [] prefix,
+      boolean isPartial,
+      ProgressBar bar) {
     this.client = client;
     this.bucket = bucket;
     this.format = format;
     this.prefix = prefix;
+    this.isPartial = isPartial;
     this.bar = bar;
   }
 
@@ -169,7 +181,8 @@ public final class Export {
               written.accept(KeyText.encode(fetched.keys().get(fetched.keys().size() - 1).name()));
             });
     ListOptions options = ListOptions.DEFAULT.prefix(prefix).after(after).include(Include.META);
-    try (Stream<ListedKey> keys = client.buckets().keys(bucket, options)) {
+    try (Stream<ListedKey> keys =
+        client.buckets().keys(bucket, isPartial ? options : options.strictly())) {
       for (Iterator<ListedKey> listed = keys.iterator(); listed.hasNext(); ) {
         ListedKey next = listed.next();
         batches.add(next.key(), next.size() == null ? FIELDS_BYTES : next.size());
@@ -183,7 +196,11 @@ public final class Export {
   }
 
   private CompletionStage<Fetched> fetch(List<Key> keys) {
-    return OrderedPipeline.inBackground(() -> new Fetched(keys, BulkReader.read(client, keys)));
+    return OrderedPipeline.inBackground(
+        () ->
+            new Fetched(
+                keys,
+                BulkReader.read(client, keys, isPartial ? BulkReader.ANY : BulkReader.STRICT)));
   }
 
   private void write(Fetched fetched, ItemWriter writer) throws IOException {
@@ -233,6 +250,14 @@ public final class Export {
 
   private Checkpoint checkpoint(long count, long length, @Nullable String last) {
     String begin = prefix == null ? null : KeyText.encode(prefix);
-    return new Checkpoint("export", cluster, bucket, format, begin, count, length, last);
+    return new Checkpoint(
+        isPartial ? "partial export" : "export",
+        cluster,
+        bucket,
+        format,
+        begin,
+        count,
+        length,
+        last);
   }
 }

@@ -3,6 +3,7 @@ package aitta.cli.transfer;
 import aitta.api.text.KeyText;
 import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
+import aitta.client.ReadOptions;
 import aitta.client.ReadResult;
 import aitta.core.model.Key;
 import java.io.BufferedInputStream;
@@ -102,10 +103,10 @@ public final class Import {
     return comparison.shown();
   }
 
-  /** Compares a file with the cluster without writing. */
+  /** Compares a file with a strict quorum of the cluster, without writing. */
   public void compare(@Nullable Path file, InputStream stdin) throws IOException {
     try (BoundedInputStream in = open(file, stdin)) {
-      comparison.run(reader(in), progress(file, in));
+      comparison.run(reader(in), BulkReader.STRICT, progress(file, in));
       bar.end(items);
     } finally {
       bar.endLine();
@@ -182,7 +183,7 @@ public final class Import {
           return item;
         };
     if (verifies) {
-      comparison.run(before, watcher);
+      comparison.run(before, ReadOptions.DEFAULT, watcher);
     } else {
       for (Item item = before.read(); item != null; item = before.read()) {
         watcher.accept(List.of(item));

@@ -4,6 +4,7 @@ import aitta.api.BucketProperty;
 import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
 import aitta.client.BatchResult;
+import aitta.client.ReadOptions;
 import aitta.client.WriteOptions;
 import aitta.client.error.AittaException;
 import aitta.client.error.RefusedException;
@@ -174,7 +175,7 @@ public final class Importer {
                   : writeTogether(alive, now);
           recordsWritten.addAndGet(written.size());
           if (comparison != null) {
-            comparison.of(written);
+            comparison.of(written, ReadOptions.DEFAULT);
           }
           return items;
         });

@@ -180,7 +180,7 @@ public final class Restorer {
 
   /** Returns whether a bucket has a key with the prefix, which may be empty. */
   public static boolean hasKeys(AittaClient client, String bucket, byte[] prefix) {
-    try (var keys = client.buckets().keys(bucket, ListOptions.DEFAULT.prefix(prefix))) {
+    try (var keys = client.buckets().keys(bucket, ListOptions.DEFAULT.prefix(prefix).strictly())) {
       return keys.findFirst().isPresent();
     }
   }

@@ -266,6 +266,7 @@ class KeySubcommandsTest {
         "bucket delete-keys b --all --prefix x",
         "bucket delete-keys b --prefix=",
         "export b --verify",
+        "export b file --partial --verify",
         "import b none --format zip"
       })
   void usageErrorExitsWithCodeTwoAndSendsNoRequest(String line) {

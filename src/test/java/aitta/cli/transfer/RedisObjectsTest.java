@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
+import aitta.client.ReadOptions;
 import aitta.core.model.Key;
 import aitta.core.strong.ConsumerGroup;
 import aitta.core.strong.DecidedRows;
@@ -108,7 +109,10 @@ class RedisObjectsTest {
       new Importer(client, "new", Format.NDJSON, null, new SkippedRecords(null), done -> {})
           .run(new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())));
       Comparison comparison = new Comparison(client, "new");
-      comparison.run(new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())), done -> {});
+      comparison.run(
+          new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())),
+          ReadOptions.DEFAULT,
+          done -> {});
       assertThat(comparison.shown()).as("items that --verify finds different").isEmpty();
     }
     return lines.toString(StandardCharsets.UTF_8);
@@ -235,6 +239,6 @@ class RedisObjectsTest {
       throws IOException {
     ProgressBar bar =
         new ProgressBar(System.err, ProgressBar.Style.NONE, "export", "keys", () -> 0);
-    new Export(client, "old", format, null, bar).to(out);
+    new Export(client, "old", format, null, false, bar).to(out);
   }
 }

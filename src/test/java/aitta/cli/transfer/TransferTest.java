@@ -12,6 +12,7 @@ import aitta.client.ReadResult;
 import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
+import aitta.client.error.AittaException;
 import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("extended")
 class TransferTest {
@@ -96,7 +98,7 @@ class TransferTest {
   }
 
   private Export export(String bucket, Format format) {
-    return new Export(client, bucket, format, null, bar);
+    return new Export(client, bucket, format, null, false, bar);
   }
 
   private Import importing(String bucket, Format format, boolean verifies) {
@@ -282,7 +284,7 @@ class TransferTest {
             request.target().contains("include=size")
                 ? ScriptedResponse.of(200).body(sizes)
                 : null);
-    new Export(client, "from", Format.NDJSON, null, all).to(new ByteArrayOutputStream());
+    new Export(client, "from", Format.NDJSON, null, false, all).to(new ByteArrayOutputStream());
     assertThat(shown.toString()).startsWith("export: 50%, 20 keys");
   }
 
@@ -593,5 +595,43 @@ class TransferTest {
     importing("to", Format.NDJSON, true).from(file, NOTHING, null, false);
     assertThat(contents("to")).isEqualTo(contents("from"));
     assertThat(cuts).hasValue(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void exportAndItsVerificationUseStrictQuorums(int keys) throws IOException {
+    for (int i = 0; i < keys; i++) {
+      client.put(Key.of("from", "k" + i), Value.text("v"));
+    }
+    Path file = folder.resolve("file");
+    export("from", Format.NDJSON).to(file, Transfers.checkpointPath(file), false);
+    importing("from", Format.NDJSON, false).compare(file, NOTHING);
+    assertThat(cluster.requests("GET /v1/buckets/from/keys?"))
+        .singleElement()
+        .satisfies(listing -> assertThat(listing.line()).contains("strict=true"));
+    assertThat(cluster.requests(keys == 1 ? "GET /v1/buckets/from/keys/" : "POST /v1/batch"))
+        .hasSize(2)
+        .allSatisfy(read -> assertThat(read.line()).contains("strict=true", "r=quorum"));
+  }
+
+  @Test
+  void partialExportResumesAStrictOneButNotTheReverse() throws IOException {
+    fill("from", 1);
+    Path file = folder.resolve("file");
+    Path checkpointFile = Transfers.checkpointPath(file);
+    Export strict = export("from", Format.NDJSON);
+    Export partial = new Export(client, "from", Format.NDJSON, null, true, bar);
+    cluster.intercept(
+        request -> request.line().contains("strict=true") ? ScriptedResponse.of(400) : null);
+    assertThatThrownBy(() -> strict.to(file, checkpointFile, false))
+        .isInstanceOf(AittaException.class);
+    assertThat(partial.to(file, checkpointFile, false)).isNull();
+    assertThat(partial.items()).isEqualTo(6);
+
+    cluster.intercept(
+        request -> request.line().contains("/keys") ? ScriptedResponse.of(400) : null);
+    assertThatThrownBy(() -> partial.to(file, checkpointFile, true))
+        .isInstanceOf(AittaException.class);
+    assertThat(strict.to(file, checkpointFile, false)).contains("--restart");
   }
 }
