@@ -158,7 +158,7 @@ class ListingCommandsIT {
     assertThat(aitta.out()).isEqualTo(bucket + "\ttwo\t2\n");
     assertThat(run("bucket list --long -o raw --prefix " + bucket)).isZero();
     assertThat(aitta.out()).startsWith(bucket + "\t" + (KEYS + 4) + "\t");
-    assertThat(run("list BUCKET --limit 2 --encoded")).isZero();
+    assertThat(run("list BUCKET --limit 2 --encoded --strict")).isZero();
     assertThat(aitta.out().lines()).containsExactly("%00%2F%FF", "..");
     assertThat(run("list BUCKET --prefix t --long")).isZero();
     assertThat(aitta.out().lines()).hasSize(3);
@@ -240,7 +240,7 @@ class ListingCommandsIT {
         .isCloseTo(original.version().expires(), within(1, ChronoUnit.HOURS));
 
     Path after = folder.resolve("after.ndjson");
-    assertThat(run("export " + strong + " " + after)).as(aitta.err()).isZero();
+    assertThat(run("export " + strong + " " + after + " --partial")).as(aitta.err()).isZero();
     assertThat(withoutTimes(after)).hasSize(3).isEqualTo(withoutTimes(before));
     assertThat(http.post(Paths.key(strong, "visits") + "/add?number=1", "").expect(200).text())
         .isEqualTo("42");
