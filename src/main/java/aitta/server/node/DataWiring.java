@@ -160,8 +160,8 @@ final class DataWiring {
     channels = ChannelWiring.start(system, node, shared.peers());
 
     wiring = startEngines();
-    logTables = new RaftTables(storage.store(), storage::logTable);
     logSizes = wiring.logHandoff().sizes();
+    logTables = new RaftTables(storage.store(), storage::logTable, wiring::raftEpoch);
     replay = new StartupReplay(system, shared.owners(), wiring.local(), wiring.logs(), logTables);
 
     store = startStoreServices();
@@ -347,7 +347,11 @@ final class DataWiring {
     Behavior<RowLister.Command> rows =
         RowLister.create(
             shared.clock(),
-            new EventualListing(storage.store(), replay::listedTable, shared.clock()::millis),
+            new EventualListing(
+                storage.store(),
+                replay::listedTable,
+                wiring.local().router().statistics()::epochOf,
+                shared.clock()::millis),
             new RaftListing(
                 wiring.logs(),
                 logTables,
@@ -408,6 +412,7 @@ final class DataWiring {
             ring.initialReplicas()),
         new BackupSource(
             storage.store(),
+            wiring::raftEpoch,
             node.directory(),
             node.view(),
             replay::check,

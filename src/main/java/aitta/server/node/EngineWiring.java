@@ -6,8 +6,10 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Members;
 import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
 import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.SharedContext;
@@ -75,7 +77,7 @@ public final class EngineWiring {
     RaftRouter router = startRaft(handoffRate);
     logs = router;
     RaftSizes sizes =
-        new RaftSizes(new RaftTables(setup.disk().raftStore(), setup.disk()::logTable));
+        new RaftSizes(new RaftTables(setup.disk().raftStore(), setup.disk()::logTable, this::raftEpoch));
     logHandoff = new RaftHandoff(router, sizes, owners, this::hasLearners);
     local.startHints(routes);
     engines = startEngines();
@@ -102,11 +104,25 @@ public final class EngineWiring {
    * lose committed entries.
    */
   private boolean mayVote(int range) {
+    return setup.instrumentation().mayVote(isSettled(range));
+  }
+
+  private boolean isSettled(int range) {
     boolean haveLogs =
         logs != null && !logs.running().isEmpty() || setup.metadata().anyNodeHasRaftLogs();
-    return setup
-        .instrumentation()
-        .mayVote(!haveLogs || logs != null && logs.isSettled(setup.shared().owners(), range));
+    return !haveLogs || logs != null && logs.isSettled(setup.shared().owners(), range);
+  }
+
+  /**
+   * Returns the {@link ReplicaView#epoch} of a range's Raft replica. The table of a new owner, or
+   * on a new disk, looks whole and empty until the other owners have reached it.
+   */
+  public int raftEpoch(int range) {
+    NodeId self = setup.shared().self();
+    ReplicaSet set = setup.shared().owners().replicaSet(range);
+    boolean counts =
+        set.isOwner(self) && !lostLogs().has(range) && (!set.isNewOwner(self) || isSettled(range));
+    return counts ? set.epoch() : ReplicaView.NO_EPOCH;
   }
 
   private Engines startEngines() {
