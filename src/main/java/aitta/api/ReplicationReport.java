@@ -54,7 +54,7 @@ public record ReplicationReport(
    *     following ones are null if they are unknown.
    * @param usedBytes the disk space that the node uses
    * @param usedBytesPlanned an estimate of that space under the plan
-   * @param capacityBytes the disk space that the node can use without touching its reserve
+   * @param capacityBytes the disk space up to which ranges can move to the node
    */
   public record Node(
       String id,

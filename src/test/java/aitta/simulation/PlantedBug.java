@@ -159,10 +159,14 @@ enum PlantedBug implements Supplier<BugHooks> {
       "raft-late-leader:5500000288/7/48,-abbreviated-contexts,+unfinalized"),
   /** The first Raft leader after an ownership change does not consult the previous owners. */
   PREVIOUS_OWNERS_IGNORED(
-      LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:398,+unfinalized"),
+      LostEntryBugs::previousOwnersIgnored,
+      Check.ONE_WRITE_ORDER,
+      "raft-owner-leaves:398,+unfinalized"),
   /** The owners of a range change twice without a Raft leader being elected in between. */
   EPOCH_WITHOUT_LEADER(
-      LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "raft-two-owners-leave:5500000007/38,+unfinalized"),
+      LostEntryBugs::epochWithoutLeader,
+      Check.ONE_WRITE_ORDER,
+      "raft-two-owners-leave:5500000007/38,+unfinalized"),
   /**
    * A node that has just become an owner of a range counts as up to date before it has received the
    * range's data.

@@ -88,9 +88,11 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
     } else if (committed.last().index() == 0 && raft.state.table() != HardState.Table.COPYING) {
       raft.wakeIn(SUCCESSOR_POLL_MILLIS);
     } else {
-      SnapshotTransfer.leave(raft); } }
+      SnapshotTransfer.leave(raft);
+    }
+  }
 
-/**
+  /**
    * Reports the log position to a less preferred leader. That leader then repeats the leadership
    * transfer that this replica may have declined.
    */

@@ -25,8 +25,8 @@ import java.util.Set;
  *
  * @param owners the current owners, in order of preference for leadership
  * @param previousOwners the owners of the previous epoch; empty in the first epoch
- * @param departed the current and previous owners that have left the cluster. Unlike a node that is down, they
- *     will never report their logs. This set may change within an epoch.
+ * @param departed the current and previous owners that have left the cluster. Unlike a node that is
+ *     down, they will never report their logs. This set may change within an epoch.
  * @param futureOwners the other nodes on which the ring places the range. They may become {@link
  *     Learners}. This set may also change within an epoch.
  */

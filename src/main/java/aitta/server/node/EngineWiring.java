@@ -77,7 +77,8 @@ public final class EngineWiring {
     RaftRouter router = startRaft(handoffRate);
     logs = router;
     RaftSizes sizes =
-        new RaftSizes(new RaftTables(setup.disk().raftStore(), setup.disk()::logTable, this::raftEpoch));
+        new RaftSizes(
+            new RaftTables(setup.disk().raftStore(), setup.disk()::logTable, this::raftEpoch));
     logHandoff = new RaftHandoff(router, sizes, owners, this::hasLearners);
     local.startHints(routes);
     engines = startEngines();

@@ -2,9 +2,9 @@ package aitta.server.eventual.ownership;
 
 import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.Owners;
-import aitta.server.cluster.engine.RaftCopies;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.engine.RaftCopies;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.antientropy.ComparedEpochs;

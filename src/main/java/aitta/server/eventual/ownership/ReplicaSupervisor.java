@@ -18,6 +18,7 @@ import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.replica.OwnershipProtocol;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.TableId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,9 +119,6 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
    * node.
    */
   private static final Duration LONG_INTERVAL = Duration.ofMillis(250);
-
-  /** A range takes twice its size for a while: as journal events or chunks, and as rows. */
-  private static final int COPIES_ON_DISK = 2;
 
   private final TimerScheduler<Command> timers;
   private final SharedContext shared;
@@ -297,10 +295,10 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
         || copying >= setup.concurrency().getAsInt()) {
       return 0;
     }
-    long left = setup.handoffBytes().getAsLong() - COPIES_ON_DISK * fill.bytes();
+    long left = setup.handoffBytes().getAsLong() - DiskSpace.HANDOFF_COPIES * fill.bytes();
     long promised =
         progress.values().stream()
-            .mapToLong(one -> Math.max(0, COPIES_ON_DISK * one.total - one.done))
+            .mapToLong(one -> Math.max(0, DiskSpace.HANDOFF_COPIES * one.total - one.done))
             .sum();
     if (left >= promised) {
       ReplicaSet replicaSet = owners.replicaSet(range);

@@ -8,6 +8,7 @@ import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.peer.message.NodeReport;
+import aitta.server.persistence.state.table.DiskSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class Forecast {
     int dropped;
     double growth;
     double diskGrowth;
+    double transientBytes; // the most that one transfer needs beyond the space that it keeps
 
     Load(NodeReport report, List<Integer> ranges) {
       this.report = report;
@@ -98,6 +100,8 @@ final class Forecast {
             load.received++;
             growth = Math.max(0, size - load.listedBytes(range));
             bytesToCopy += growth;
+            load.transientBytes =
+                Math.max(load.transientBytes, growth * (DiskSpace.HANDOFF_COPIES - diskPerByte));
           }
           load.growth += growth;
           load.diskGrowth += growth * diskPerByte;
@@ -135,10 +139,11 @@ final class Forecast {
         used == 0 ? null : Math.max(0, used + room(load.report)));
   }
 
-  /** Returns the free space above the reserve. This node's reserve stands in for an unknown one. */
+  /** Returns the space that transfers may use. This node's reserve stands in for an unknown one. */
   private long room(NodeReport report) {
-    return report.freeBytes()
-        - (report.reserveBytes() > 0 ? report : reports.of(view.self())).reserveBytes();
+    long reserve = (report.reserveBytes() > 0 ? report : reports.of(view.self())).reserveBytes();
+    return new DiskSpace(report.freeBytes(), report.freeBytes() + report.usedBytes(), reserve)
+        .handoffBytes();
   }
 
   /**
@@ -171,12 +176,13 @@ final class Forecast {
   private Optional<Alert> shortage(NodeId id) {
     Load load = load(id);
     long room = Math.max(0, room(load.report));
-    if (load.report.usedBytes() == 0 || load.diskGrowth <= room) {
+    double peak = load.diskGrowth + load.transientBytes;
+    if (load.report.usedBytes() == 0 || peak <= room) {
       return Optional.empty();
     }
     String text =
-        "The planned ranges do not fit on %s, which needs about %s MiB more and has %s MiB above its disk reserve. Add space or nodes, or lower its weight.";
-    long needed = (long) Math.ceil(load.diskGrowth / (1 << 20));
+        "The planned ranges do not fit on %s, which needs about %s MiB more and has %s MiB available for ranges. Add space or nodes, or lower its weight.";
+    long needed = (long) Math.ceil(peak / (1 << 20));
     return Optional.of(
         Alert.warning("does-not-fit", id.value(), text.formatted(id, needed, room >> 20)));
   }

@@ -5,8 +5,6 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.persistence.state.StateStore;
-import aitta.server.persistence.state.TableScan;
-import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;

@@ -74,9 +74,10 @@ public final class RaftSizes {
   /** Returns the size of a range's values at the last call of {@link #measure}, or 0. */
   public long bytesOf(int range) {
     Measured measured = last.get(tables.of(range));
-    return measured == null ? 0 : measured.size().bytes(); }
+    return measured == null ? 0 : measured.size().bytes();
+  }
 
-/** Returns a new map with the size of each range at the last call of {@link #measure}. */
+  /** Returns a new map with the size of each range at the last call of {@link #measure}. */
   public Map<Integer, Long> bytesByRange() {
     Map<Integer, Long> sizes = new HashMap<>();
     last.forEach((table, measured) -> sizes.put(table.range(), measured.size().bytes()));

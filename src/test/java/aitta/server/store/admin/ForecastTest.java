@@ -42,7 +42,8 @@ class ForecastTest {
   }
 
   /**
-   * Returns the report of a node that holds these ranges and has this much space above its reserve.
+   * Returns the report of a node that holds these ranges and has this much space for further
+   * ranges.
    */
   static NodeReport report(
       List<Integer> ranges, IntToLongFunction rangeMib, double diskPerByte, long roomMib) {
@@ -65,7 +66,7 @@ class ForecastTest {
         "",
         0,
         JOURNAL + state,
-        RESERVE + roomMib * MIB,
+        2 * RESERVE + roomMib * MIB,
         List.of(),
         0,
         state,
@@ -100,17 +101,17 @@ class ForecastTest {
 
   @Test
   void oneSmallDiskAmongLargeOnesPreventsALeave() {
-    room(40, 9_000, 9_000, 9_000);
+    room(50, 9_000, 9_000, 9_000);
     assertThat(leave().refusal()).isEmpty();
-    room(39, 9_000, 9_000, 9_000);
+    room(49, 9_000, 9_000, 9_000);
     assertThat(leave().refusal().orElseThrow())
-        .contains("n1", "40 MiB", "39 MiB")
+        .contains("n1", "50 MiB", "49 MiB")
         .doesNotContain("n2");
     assertThat(leave().nodes().get(0))
         .isEqualTo(
             new ReplicationReport.Node(
                 "n1", "z", "*", 12, 4, 0, 16, 120 * MIB, 160 * MIB, 1.0, 220 * MIB, 260 * MIB,
-                259 * MIB));
+                269 * MIB));
   }
 
   @Test
@@ -134,13 +135,13 @@ class ForecastTest {
     room(79, 80, 80, 80);
     assertThat(leave().alerts()).extracting(Alert::node).containsExactly("n1");
     diskPerByte = 0.5;
-    room(20, 20, 20);
+    room(35, 35, 35);
     assertThat(leave().refusal()).isEmpty();
   }
 
   @Test
   void dataThatHasAlreadyArrivedNeedsNoFurtherSpace() {
-    room(40, 40, 40, 40);
+    room(50, 50, 50, 50);
     reports.put(id(1), report(IntStream.range(0, 16).boxed().toList(), rangeMib, 1, 0));
     assertThat(leave().alerts()).isEmpty();
     assertThat(leave().bytesToCopy()).isEqualTo(80 * MIB);
@@ -158,7 +159,7 @@ class ForecastTest {
 
   @Test
   void planThatDoesNotFitIsRefusedAndItsDryRunWarns() {
-    room(39, 40, 40, 40);
+    room(49, 50, 50, 50);
     ReplicationAdmin admin = new ReplicationAdmin(view(), reports, null);
     assertThat(admin.set(ReplicationPlan.of(4), false).toCompletableFuture().join())
         .isInstanceOf(PlanOutcome.Refused.class);

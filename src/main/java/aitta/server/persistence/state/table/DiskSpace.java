@@ -8,6 +8,8 @@ package aitta.server.persistence.state.table;
  * @param reserveBytes free space below which the disk counts as full
  */
 public record DiskSpace(long usableBytes, long totalBytes, long reserveBytes) {
+  /** A moving range takes twice its size for a while: as journal events or chunks, and as rows. */
+  public static final int HANDOFF_COPIES = 2;
 
   /** Returns whether new data must be rejected, so that compaction and deletes still have space. */
   public boolean full() {
