@@ -275,7 +275,12 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private void settle(Map<Integer, ReplicaSummary> unverified) {
     unverified.forEach(
         (range, replica) -> {
-          Verdict verdict = verification.verdict(range, owners::isReachable);
+          // A damaged replica in a suspect directory needs no check, because it waits for all
+          // owners.
+          Verdict verdict =
+              mayHaveLostWrites() && !replica.status().lost().isEmpty()
+                  ? Verdict.CONFIRMED
+                  : verification.verdict(range, owners::isReachable);
           // A replica in a copied data directory must also complete anti-entropy exchanges first.
           if (verdict == Verdict.CONFIRMED && !setup.copied().getAsBoolean()) {
             apply(RecoveryProtocol.Verdict.CONFIRMED, range, replica);
@@ -459,7 +464,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     if (completed.peer().caughtUp()) {
       return Gain.ALL_OF_CAUGHT_UP;
     }
-    return completed.peer().incarnation() == 0 ? Gain.ALL_OF_UNVERIFIED : Gain.ALL;
+    return completed.peer().isCatchingUp() ? Gain.ALL : Gain.ALL_OF_UNVERIFIED;
   }
 
   /**

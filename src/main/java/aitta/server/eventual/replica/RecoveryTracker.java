@@ -69,10 +69,14 @@ final class RecoveryTracker {
     saved = event(state.unverifiedSeqNr());
     LostKeys lost = table.lost();
     if (lost != null) {
-      // The table stays as complete as it was, apart from the lost keys.
-      Completeness before = wasCaughtUpHere() ? completeness : Partial.MAY_HAVE_OLD_DATA;
-      startCatchingUp();
-      completeness = before;
+      // The repair trusts the intact keys, so the other owners first rule out an older disk.
+      boolean isChecked = lost.hasResumed() && state.unverifiedSeqNr() == VERIFIED;
+      recovery = RecoveryState.UNVERIFIED;
+      awaitsVerdict = true;
+      pending.markChanged();
+      if (isChecked || !canBeVerified(lost)) {
+        startRepair();
+      }
       table.setLost(lost.resumed());
     } else if (state.isEmpty() && origin.fresh()) {
       recovery = RecoveryState.CAUGHT_UP;
@@ -100,6 +104,21 @@ final class RecoveryTracker {
         && (was.directoryId().equals(setup.directory().id())
             || setup.directory().isCopied().getAsBoolean())
         && (was.epoch() >= replicaSet.epoch() || !setup.ownership().isForced().test(replicaSet));
+  }
+
+  private boolean canBeVerified(LostKeys lost) {
+    return replicaSet.n() > 1
+        && replicaSet.isOwner(setup.self())
+        && wasCaughtUpHere()
+        && !setup.directory().isCopied().getAsBoolean()
+        && !lost.rows().overlaps(new byte[0], RowNames.FIRST_KEY);
+  }
+
+  /** Starts to fetch lost keys. Apart from them, the table stays as complete as it was. */
+  private void startRepair() {
+    Completeness before = wasCaughtUpHere() ? completeness : Partial.MAY_HAVE_OLD_DATA;
+    startCatchingUp();
+    completeness = before;
   }
 
   private void recordCaughtUp() {
@@ -180,7 +199,9 @@ final class RecoveryTracker {
   void apply(RecoveryProtocol.Verdict verdict) {
     switch (verdict) {
       case CONFIRMED -> {
-        if (awaitsVerdict && saved.unverifiedSeqNr() != VERIFIED) {
+        if (awaitsVerdict && table.lost() != null) {
+          startRepair();
+        } else if (awaitsVerdict && saved.unverifiedSeqNr() != VERIFIED) {
           recordCaughtUp();
         }
         awaitsVerdict = false;
@@ -192,7 +213,9 @@ final class RecoveryTracker {
         }
       }
       case CAUGHT_UP, LOSS_ACCEPTED -> {
-        if (!isCaughtUp() && !isCaughtUpOnceDurable) {
+        boolean predatesDamage =
+            awaitsVerdict && table.lost() != null && verdict == RecoveryProtocol.Verdict.CAUGHT_UP;
+        if (!isCaughtUp() && !isCaughtUpOnceDurable && !predatesDamage) {
           isCaughtUpOnceDurable = true;
           awaitsVerdict = false;
           sources = RecoverySources.NONE;

@@ -12,6 +12,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.StoredSiblings;
@@ -586,6 +587,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private Behavior<Command> onGathered(RecoveryProtocol.Gathered command) {
     ReplicaStatistics.ReplicaSummary summary = published();
     if (summary == null
+        || summary.recovery() == RecoveryState.UNVERIFIED
         || summary.incarnation() != command.incarnation()
         || !setup.published().statistics().repairing().contains(range)) {
       return Behaviors.same();

@@ -228,6 +228,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
     await()
         .until(
             () -> replica.statistics.of(RANGE).filter(one -> !one.status().caughtUp()).isPresent());
+    replica.applyVerdict(RecoveryProtocol.Verdict.CONFIRMED);
     replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     compare(40);

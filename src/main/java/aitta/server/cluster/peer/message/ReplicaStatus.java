@@ -57,7 +57,7 @@ public record ReplicaStatus(
    * garbage collection that other owners still keep, so no replica is dropped on its account.
    */
   public boolean isCatchingUp() {
-    return !caughtUp && incarnation != 0;
+    return !caughtUp && (incarnation != 0 || !lost.isEmpty());
   }
 
   /** Returns the rows for which this replica does not count towards a quorum. */

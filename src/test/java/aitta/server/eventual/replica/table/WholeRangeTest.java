@@ -484,6 +484,22 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
+  void damageDoesNotHideThatAReplicaRunsOnAnOlderDisk() {
+    Siblings value = Writes.set(PEER, 1, "value");
+    get(replica.store(KEY, value));
+    long incarnation = replica.replica().incarnation();
+    StoreDamage.destroy(system.store(), TABLE, Holes.Span.of(RowNames.of(KEY)));
+    replica.actor.tell(ReplicaGuardian.CheckHoles.INSTANCE);
+    awaitDamageNoticed(incarnation);
+    restartUnverified();
+
+    replica.applyVerdict(RecoveryProtocol.Verdict.DENIED);
+    get(replica.store(KEY, value));
+    gathered();
+    assertThat(replica.replica().status().unreliableRows()).isEqualTo(Holes.ALL);
+  }
+
+  @Test
   void replicaThatLostItsVotesNeedsAQuorumOfCaughtUpOwners() {
     garble(RowNames.ACCEPTOR);
     gathered();
@@ -704,6 +720,7 @@ class WholeRangeTest extends ReplicaFixture {
     system = TestSystem.real(dir);
     StoreDamage.destroy(system.store(), TABLE, Holes.Span.of(RowNames.of(KEY)));
     replica = ReplicaUnderTest.lost(system);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CONFIRMED);
     gathered();
   }
 
@@ -720,7 +737,7 @@ class WholeRangeTest extends ReplicaFixture {
         .fill(
             TABLE, Holes.Span.of(RowNames.of(OTHER)), List.of(RowChange.delete(RowNames.of(KEY))));
     system.store().isolateDamage();
-    awaitOtherIncarnation(incarnation);
+    awaitRepair(incarnation);
 
     requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
   }
@@ -780,7 +797,28 @@ class WholeRangeTest extends ReplicaFixture {
     long incarnation = replica.replica().incarnation();
     StoreDamage.destroy(system.store(), replica.replica().table(), span);
     replica.actor.tell(ReplicaGuardian.CheckHoles.INSTANCE);
-    awaitOtherIncarnation(incarnation);
+    awaitRepair(incarnation);
+  }
+
+  /** Waits until the replica has noticed its damage, and confirms that it has lost nothing else. */
+  private void awaitRepair(long incarnation) {
+    awaitDamageNoticed(incarnation);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CONFIRMED);
+  }
+
+  private void awaitDamageNoticed(long incarnation) {
+    await()
+        .until(
+            () ->
+                replica
+                    .statistics
+                    .of(RANGE)
+                    .filter(
+                        now ->
+                            now.incarnation() != incarnation
+                                || now.recovery() == RecoveryState.UNVERIFIED
+                                    && replica.statistics.repairing().contains(RANGE))
+                    .isPresent());
   }
 
   /** Reports exchanges with owners that have nothing intact. */
