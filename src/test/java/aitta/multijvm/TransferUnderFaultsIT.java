@@ -119,7 +119,7 @@ class TransferUnderFaultsIT {
     assertThat(outputOf(log)).contains(keys + " keys").contains("done");
     assertThat(checkpoint).doesNotExist();
     victim.awaitReady();
-    cluster.awaitAllUp();
+    cluster.awaitHealthy();
   }
 
   private void awaitCheckpoint(Process process, Path checkpoint, long items) {

@@ -197,7 +197,7 @@ enum PlantedBug implements Supplier<BugHooks> {
    * A former owner drops its replica before any current owner has received all of the replica's
    * data.
    */
-  REPLICA_DROPPED_EARLY(OwnerBugs::replicaDroppedEarly, Check.COMES_TO_REST, "owner-change:2383"),
+  REPLICA_DROPPED_EARLY(OwnerBugs::replicaDroppedEarly, Check.COPIES_KEPT, "shrinking:1589"),
   /**
    * A node that no longer owns a range reports that it has no replica of the range, although it
    * still has one.

@@ -409,6 +409,8 @@ public final class RaftProtocol {
         Election.begin(this);
       }
     } else if (signal == Fact.Signal.LOSS_ACCEPTED) {
+      learners = Set.of(); // A learner may hold what is given up, so it needs a new snapshot.
+
       if (isBlockedByDataLoss()) {
         Recovering.lossAccepted(this);
       }
@@ -631,8 +633,12 @@ public final class RaftProtocol {
   /** Returns the voters and learners, whose reachability the caller must report. */
   public Set<NodeId> peers() {
     Set<NodeId> peers = members.all();
-    learners.stream().sorted().forEach(peers::add);
+    peers.addAll(learners());
     return peers;
+  }
+
+  public List<NodeId> learners() {
+    return learners.stream().sorted().toList();
   }
 
   boolean isOther(NodeId node) {

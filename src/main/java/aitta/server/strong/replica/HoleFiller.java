@@ -200,6 +200,7 @@ final class HoleFiller {
     isActive = true;
     Members members = setup.members().apply(table.range());
     Set<NodeId> others = members.remaining();
+    others.addAll(raft.learners());
     others.remove(setup.self());
     Set<NodeId> reachable = setup.states().reachable();
     if (isDue) {

@@ -46,9 +46,14 @@ public final class StrongLiveReplica implements LiveReplica {
       TableId table, ReplicaView view, @Nullable SavedPosition saved) {
     RowScan scan = view.rows();
     long applied = RaftTable.appliedAt(scan.mark());
+    HardState state = RaftTable.hardState(scan);
+    // A handoff also creates replicas of ranges that have no objects.
+    boolean isEmptyCopy =
+        view.epoch() == ReplicaView.NO_EPOCH
+            && !state.isLost()
+            && !scan.seekFirst(Layout.SIZES, Layout.prefixEnd(Layout.SIZES));
     if (saved == null
-        && applied == 0
-        && RaftTable.hardState(scan).table() == HardState.Table.WHOLE) {
+        && (isEmptyCopy || (applied == 0 && state.table() == HardState.Table.WHOLE))) {
       return null; // Nothing shows that the range has ever been used.
     }
     int part = SavedPosition.part(table.range(), true);

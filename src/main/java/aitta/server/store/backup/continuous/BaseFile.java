@@ -140,7 +140,7 @@ public final class BaseFile {
       String file = e.file().orElse("a blob file");
       throw new BackupDamagedException(parent + ": " + file + " is damaged: " + e.getMessage(), e);
     } catch (MalformedException | StorageException e) {
-      throw new BackupDamagedException(parent + " cannot be read: " + e.getMessage());
+      throw new BackupDamagedException(parent + " cannot be read: " + e.getMessage(), e);
     } finally {
       states.forEach(CheckpointReader::close);
     }
