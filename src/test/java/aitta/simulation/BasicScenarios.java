@@ -120,6 +120,7 @@ final class BasicScenarios {
         .with(Option.STRONG_BUCKET)
         .with(Option.MODERATE_SKEW)
         .with(Option.RAFT_STORAGE_FAULTS)
+        .with(Option.UNFINALIZED, false) // Snapshots with holes need feature level 4.
         .with(Option.REMOVAL_MUST_END)
         .with(Option.OVERWRITTEN_DAMAGE, overwrites);
   }

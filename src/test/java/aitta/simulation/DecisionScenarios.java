@@ -31,4 +31,17 @@ final class DecisionScenarios {
     script.strictReads(0, 1);
     return new Plan(seed, founders, founders + 1, 3, keys, script.actions());
   }
+
+  static Plan staleProposer(long seed, SplittableRandom random) {
+    List<Key> keys = List.of(Key.of("plain", "k" + random.nextInt(24)));
+    Script script = new Script(random, keys);
+    script.add(Kind.SPLIT, 0, Plan.ANY, 0);
+    script.add(Kind.LEAVE, 0, 2, 0);
+    script.after(random.nextLong(400, 1_200));
+    script.add(Kind.LOSE_VERSIONS, 0, 0, random.nextLong(20, 100));
+    script.add(Kind.STRICT_WRITE, 0, 1, 0);
+    script.after(5_000);
+    script.strictReads(0, 1);
+    return new Plan(seed, 4, 4, 3, keys, script.actions());
+  }
 }

@@ -272,8 +272,7 @@ enum PlantedBug implements Supplier<BugHooks> {
    * An overwrite first reads the key's causal context from a quorum of replicas. With this bug, the
    * quorum may include replicas that are still recovering missed writes.
    */
-  CATCHING_UP_CONTEXT(
-      ReplicaBugs::catchingUpContext, Check.OVERWRITE, "fault-at-decision:80362861/8"),
+  CATCHING_UP_CONTEXT(ReplicaBugs::catchingUpContext, Check.OVERWRITE, "stale-proposer:15087"),
   /**
    * In last-write-wins mode, a write must learn from a quorum of replicas whether the key already
    * has a newer timestamp. With this bug, the quorum may include replicas that are still recovering

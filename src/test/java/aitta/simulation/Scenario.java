@@ -177,6 +177,8 @@ enum Scenario {
   CHANGING_REPLICAS(ReplicationScenarios::changingReplicas),
   /** Nodes join and leave and N changes while transfers are slow, and nodes fail. */
   SLOW_HANDOFF(ReplicationScenarios::slowHandoff),
+  /** The proposer and the new owner miss the last write before a decision, and are then cut off. */
+  STALE_PROPOSER(DecisionScenarios::staleProposer),
   /** Regions are added, resized, reordered and dropped, during random faults. */
   CHANGING_REGIONS(ReplicationScenarios::changingRegions),
   /** A range drops an owner that has its last writes, and another such owner may lose its disk. */

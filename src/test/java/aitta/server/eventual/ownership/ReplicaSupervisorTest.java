@@ -129,7 +129,7 @@ class ReplicaSupervisorTest {
   }
 
   @Test
-  void transferBeginsOnlyIfItFitsBesideTheRunningOnes() {
+  void transferBeginsOnlyIfItFitsTogetherWithTheRunningOnes() {
     concurrency = 8;
     ActorRef<ReplicaSupervisor.Command> supervisor = futureOwnerOf(3, 4, 5);
 
