@@ -227,7 +227,25 @@ class ClusterReportTest {
         .containsExactly("disk-full n2", "backup-failing n2", "catching-up n2");
     assertThat(alerts(view(FOUR, 1, 3, 4), reports)).containsExactly("unreachable n2");
     assertThat(alerts(view(FOUR.withoutMember(id(4)), 1, 3), reports))
-        .containsExactly("unreachable n2", "no-majority", "unbalanced n1", "handoff-blocked n2");
+        .containsExactly("unreachable n2", "no-majority", "handoff-blocked n2", "unbalanced n1");
+  }
+
+  @Test
+  void nodeThatCatchesUpDuringAJoinNeitherBlocksItNorSuggestsALoss() {
+    NodeReports reports = new NodeReports(() -> 0);
+    reports.put(
+        id(2),
+        new NodeReport(
+            0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of(), 0,
+            0, 0, Map.of()));
+    ClusterView view = view(FOUR.withMember(member(5)), 1, 2, 3, 4, 5);
+
+    assertThat(Reports.cluster(view, reports, Map.of()).alerts())
+        .extracting(Alert::message)
+        .singleElement()
+        .asString()
+        .contains("7 of its ranges")
+        .doesNotContain("accept-loss");
   }
 
   @Test

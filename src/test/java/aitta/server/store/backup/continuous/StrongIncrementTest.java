@@ -295,6 +295,16 @@ class StrongIncrementTest {
   }
 
   @Test
+  void futureOwnerOfARangeWithoutObjectsDoesNotMakeItIncomplete() throws IOException {
+    try (SavedNode node = new SavedNode(home, home, "n1", Clock.systemUTC())) {
+      node.isOwner = false;
+      new WrittenRaftLog(node.store(), RANGE).appendWhileCopying(store -> {});
+      save(node, Instant.parse("2026-12-21T10:00:00Z"));
+    }
+    assertThat(incompleteRanges()).isEmpty();
+  }
+
+  @Test
   void savedPositionDescribesTheSavedRows() throws IOException {
     Instant now = Instant.parse("2026-12-21T10:00:00Z");
     try (SavedNode n1 = new SavedNode(home, home, "n1", Clock.systemUTC());
