@@ -638,7 +638,8 @@ class DamagedRangeTest {
                 assertThat(state.applied()).isEqualTo(state.last());
                 assertThat(store(node).holes()).isEmpty();
                 assertThat(replicas.get(node).states.waiting()).isEmpty();
-                assertThat(Arrays.equals(rowsOf(node), rowsOf(A))).as("rows of %s", node).isTrue();
+                byte[] first = rowsOf(members.owners().get(0));
+                assertThat(Arrays.equals(rowsOf(node), first)).as("rows of %s", node).isTrue();
               }
             });
   }
