@@ -204,9 +204,10 @@ class RestartClusterTest {
       dead.start();
       assertStaysOut(dead, "according to");
 
+      int removal = ringOf(cluster.node(2)).entryOf(id).orElseThrow().version();
       dead.wipe();
       dead.start();
-      awaitEntry(cluster.node(2), id, 3);
+      awaitEntry(cluster.node(2), id, removal + 1);
       cluster.awaitConnected();
       assertThat(dead.context().directory().isNew()).isTrue();
 
