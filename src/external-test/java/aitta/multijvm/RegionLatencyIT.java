@@ -85,7 +85,7 @@ class RegionLatencyIT {
     try (Workers.Running<Integer> writers = updates.start()) {
       regions.nodesIn("eu").forEach(TestNode::pause);
       updates.markFaultStart();
-      await("all objects to accept writes").until(updates::hasRecovered);
+      updates.awaitRecovery(writers);
       System.out.printf(
           "%s: failover in %d ms%n", layout, Collections.max(updates.recoveryMillis().values()));
       regions.awaitLeadersIn("us");

@@ -195,6 +195,6 @@ class RegionsIT {
   private static void awaitUpdatesOfAllObjects(
       OrderedUpdateWorkload updates, Workers.Running<Integer> writers) {
     updates.markFaultStart();
-    await("all objects to accept writes").until(() -> writers.isDone() || updates.hasRecovered());
+    updates.awaitRecovery(writers);
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /** Runs test workers on parallel threads and propagates their failures. */
@@ -51,15 +52,25 @@ public final class Workers {
   public static <T> Running<T> start(int workers, Task<T> work) {
     ExecutorService threads = Executors.newFixedThreadPool(workers);
     List<Future<T>> futures = new ArrayList<>();
+    AtomicReference<Throwable> failure = new AtomicReference<>();
     for (int i = 0; i < workers; i++) {
       int worker = i;
-      Callable<T> task = () -> work.run(worker);
+      Callable<T> task =
+          () -> {
+            try {
+              return work.run(worker);
+            } catch (Exception | Error e) {
+              failure.compareAndSet(null, e);
+              throw e;
+            }
+          };
       futures.add(threads.submit(task));
     }
-    return new Running<>(threads, futures);
+    return new Running<>(threads, futures, failure);
   }
 
-  public record Running<T>(ExecutorService threads, List<Future<T>> futures)
+  public record Running<T>(
+      ExecutorService threads, List<Future<T>> futures, AtomicReference<Throwable> failure)
       implements AutoCloseable {
     public List<T> join() {
       List<T> results = new ArrayList<>();
@@ -76,7 +87,15 @@ public final class Workers {
       return results;
     }
 
+    /**
+     * Returns whether all workers have ended.
+     *
+     * @throws AssertionError if any worker has failed, so that no test waits for its progress
+     */
     public boolean isDone() {
+      if (failure.get() != null) {
+        throw new AssertionError("a worker failed: " + failure.get(), failure.get());
+      }
       return futures.stream().allMatch(Future::isDone);
     }
 

@@ -148,7 +148,7 @@ class FailoverIT {
       work.markFaultStart();
       fault.accept(leader);
       Faults.sleep(usual);
-      await("all objects to accept writes").until(() -> running.isDone() || work.hasRecovered());
+      work.awaitRecovery(running);
       work.finish(running);
     }
     Map<Access, Long> pauses = work.recoveryMillis();

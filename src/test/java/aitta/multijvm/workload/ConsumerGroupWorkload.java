@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.cluster.Paths;
 import aitta.cluster.TestNode;
 import aitta.cluster.Workers;
-import aitta.server.frontend.redis.RespClient;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class ConsumerGroupWorkload {
   }
 
   public Workers.Running<Integer> start() {
-    try (RespClient client = living.get(0).redis()) {
+    try (ReconnectingRedis client = new ReconnectingRedis(living.get(0)::redis)) {
       assertThat(ask(client, "XGROUP CREATE %s g 0 MKSTREAM", stream)).isEqualTo("+OK");
     }
     int consumers = 2 * (living.size() + 1);
@@ -58,7 +57,7 @@ public final class ConsumerGroupWorkload {
     return acknowledged.size();
   }
 
-  private static String ask(RespClient client, String format, Object... arguments) {
+  private static String ask(ReconnectingRedis client, String format, Object... arguments) {
     return client.ask(format.formatted(arguments).split(" "));
   }
 
@@ -67,7 +66,7 @@ public final class ConsumerGroupWorkload {
   }
 
   private void produce(TestNode node) {
-    try (RespClient client = node.redis()) {
+    try (ReconnectingRedis client = new ReconnectingRedis(node::redis)) {
       while (!stopped.get()) {
         Workers.think();
         added.addAll(ids(ask(client, "XADD %s * job x", stream)));
@@ -76,7 +75,7 @@ public final class ConsumerGroupWorkload {
   }
 
   private void consume(TestNode node, String name, String options) {
-    try (RespClient client = node.redis()) {
+    try (ReconnectingRedis client = new ReconnectingRedis(node::redis)) {
       while (!stopped.get()) {
         Workers.think();
         for (String id : read(client, name, options)) {
@@ -94,7 +93,7 @@ public final class ConsumerGroupWorkload {
     }
   }
 
-  private List<String> read(RespClient client, String name, String options) {
+  private List<String> read(ReconnectingRedis client, String name, String options) {
     List<String> ids =
         ids(ask(client, "XREADGROUP GROUP g %s %s STREAMS %s >", name, options, stream));
     for (String id : ids) {
@@ -110,7 +109,7 @@ public final class ConsumerGroupWorkload {
   public void finish(Workers.Running<Integer> running) {
     stopped.set(true);
     running.join();
-    try (RespClient client = living.get(0).redis()) {
+    try (ReconnectingRedis client = new ReconnectingRedis(living.get(0)::redis)) {
       read(client, "last", "COUNT 1000000");
       List<String> reply =
           ids(ask(client, "XAUTOCLAIM %s g heir 0 0 COUNT 1000000 JUSTID", stream));

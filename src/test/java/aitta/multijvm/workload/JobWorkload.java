@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.cluster.Paths;
 import aitta.cluster.TestNode;
 import aitta.cluster.Workers;
-import aitta.server.frontend.redis.RespClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +51,7 @@ public final class JobWorkload {
 
   private int produce(TestNode node, int number) {
     int count = 0;
-    try (RespClient client = node.redis()) {
+    try (ReconnectingRedis client = new ReconnectingRedis(node::redis)) {
       while (!over.get()) {
         Workers.think();
         String job = number + "-" + count++;
@@ -66,12 +65,14 @@ public final class JobWorkload {
 
   private int work(TestNode node, int number) {
     int count = 0;
-    try (RespClient client = node.redis()) {
+    try (ReconnectingRedis client = new ReconnectingRedis(node::redis)) {
       while (true) {
         String job = client.ask("BLMOVE", fresh, own(number), "LEFT", "RIGHT", "0");
-        // The connection closed, or finish() was called.
-        if (job.equals("end") || job.equals('"' + END + '"')) {
+        boolean isClosed = job.equals(ReconnectingRedis.CLOSED);
+        if (isClosed ? node == dying : job.equals('"' + END + '"')) {
           return count;
+        } else if (isClosed) {
+          continue;
         }
         assertThat(job).startsWith("\"");
         count++;
@@ -108,7 +109,7 @@ public final class JobWorkload {
   public void finish(Workers.Running<Integer> running) {
     over.set(true);
     int workers = (living.size() + 1) * WORKERS_AT_A_NODE;
-    try (RespClient client = living.get(0).redis()) {
+    try (ReconnectingRedis client = new ReconnectingRedis(living.get(0)::redis)) {
       for (int i = 0; i < workers; i++) {
         client.ask("RPUSH", fresh, END);
       }

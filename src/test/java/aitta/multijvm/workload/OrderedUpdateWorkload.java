@@ -1,6 +1,7 @@
 package aitta.multijvm.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import aitta.cluster.Paths;
 import aitta.cluster.Reply;
@@ -8,7 +9,6 @@ import aitta.cluster.TestNode;
 import aitta.cluster.Workers;
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
-import aitta.server.frontend.redis.RespClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +70,7 @@ public final class OrderedUpdateWorkload {
   private final AtomicInteger answered = new AtomicInteger();
   private final Queue<String> unclear = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean stopped = new AtomicBoolean();
+  private volatile String lastError;
   private volatile long faultNanos;
   private volatile boolean isFaulty;
 
@@ -230,9 +231,26 @@ public final class OrderedUpdateWorkload {
     isFaulty = true;
   }
 
-  /** Returns whether the latest write to every object through every node was acknowledged. */
-  public boolean hasRecovered() {
-    return !recoveryMillis().containsValue(Long.MAX_VALUE);
+  /** Waits until the latest write to every object through every node was acknowledged. */
+  public void awaitRecovery(Workers.Running<Integer> running) {
+    await("all objects to accept writes")
+        .failFast("the writers have ended", running::isDone)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        recoveryMillis().entrySet().stream()
+                            .filter(one -> one.getValue() == Long.MAX_VALUE)
+                            .map(Map.Entry::getKey)
+                            .map(
+                                one ->
+                                    one.node().id()
+                                        + " "
+                                        + one.port()
+                                        + " range "
+                                        + rangeOf(one.port(), one.key()))
+                            .distinct())
+                    .as("writers without progress; the last error was %s", lastError)
+                    .isEmpty());
   }
 
   public void finish(Workers.Running<Integer> running) {
@@ -297,22 +315,22 @@ public final class OrderedUpdateWorkload {
   }
 
   private final class RedisWriter implements Writer {
-    private final RespClient client;
+    private final ReconnectingRedis client;
 
     RedisWriter(TestNode node, Port port) {
-      client = port == Port.REDIS ? node.redis() : node.redisCluster();
+      client = new ReconnectingRedis(port == Port.REDIS ? node::redis : node::redisCluster);
     }
 
     @Override
     public List<Integer> add(String key, List<String> words) {
-      client.pipeline(words.stream().map(word -> "APPEND " + key + " " + word).toList());
-      return client.read(words.size()).stream().map(this::placeIn).toList();
+      List<String> commands = words.stream().map(word -> "APPEND " + key + " " + word).toList();
+      return client.pipeline(commands).stream().map(this::placeIn).toList();
     }
 
     private int placeIn(String reply) {
       int position =
           reply.matches("[0-9]+") ? Integer.parseInt(reply) / WORD_LENGTH : refusal(reply);
-      if (position == UNKNOWN) {
+      if (position == UNKNOWN && !reply.equals(ReconnectingRedis.CLOSED)) {
         unclear.add(reply);
       }
       return position;
@@ -346,7 +364,8 @@ public final class OrderedUpdateWorkload {
     }
   }
 
-  private static int refusal(String why) {
+  private int refusal(String why) {
+    lastError = why;
     return why.contains("nothing was done") ? REFUSED : UNKNOWN;
   }
 }
