@@ -300,7 +300,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
         progress.values().stream()
             .mapToLong(one -> Math.max(0, DiskSpace.HANDOFF_COPIES * one.total - one.done))
             .sum();
-    if (left >= promised) {
+    if (fill.bytes() == 0 || left >= promised) {
       ReplicaSet replicaSet = owners.replicaSet(range);
       getContext()
           .getLog()
@@ -311,6 +311,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
               replicaSet);
       add(range, new NonOwnerReplica(replicaSet, true, owners::localFirst, millis()));
       begin(range, newTable(range, replicaSet.epoch() + 1));
+      return 0;
     }
     return Math.max(0, -left);
   }

@@ -221,7 +221,8 @@ final class SnapshotReceiver {
         if (isLearner.getAsBoolean()) {
           transfers.handoff().sent(page.part().length, clock.nanos());
         }
-        long missing = claimSpace(page.part().length);
+        boolean isEmpty = from.length == 0 && rows.next().length == 0 && !rows.hasObjects();
+        long missing = isEmpty && isLearner.getAsBoolean() ? 0 : claimSpace(page.part().length);
         if (missing > 0) {
           startOver(source, NO_SPACE_MILLIS);
           transfers.missingBytes.put(range, missing);

@@ -3,6 +3,7 @@ package aitta.server.strong.table;
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.raft.Position;
+import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
@@ -119,6 +120,12 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next, Holes hole
   /** Returns the exclusive upper bound of the rows that this chunk covers. */
   public byte[] end() {
     return next.length == 0 ? END : next;
+  }
+
+  /** Returns whether the chunk has an object. Even an empty range has rows of metadata. */
+  public boolean hasObjects() {
+    Holes.Span objects = new Holes.Span(Layout.OBJECTS, Layout.prefixEnd(Layout.OBJECTS));
+    return rows.stream().map(Row::name).anyMatch(Holes.NONE.with(objects)::contains);
   }
 
   /** Returns the estimated heap that the rows take. */

@@ -54,6 +54,7 @@ class ReplicaSupervisorTest {
   private final AtomicLong wallMillis = new AtomicLong(System.currentTimeMillis());
   private volatile boolean diskFull;
   private volatile int concurrency = 1;
+  private volatile long handoffBytes = 1_000;
   private volatile boolean hasLearnerCaughtUp;
   private volatile List<RangeTransfer> transfers = List.of();
   private final AtomicLong missingBytes = new AtomicLong();
@@ -141,6 +142,13 @@ class ReplicaSupervisorTest {
   }
 
   @Test
+  void emptyRangeDoesNotWaitForSpace() {
+    handoffBytes = -1;
+    assertThat(fill(futureOwnerOf(3), 3, 0)).isEqualTo(new OwnerMessage.FillStatus(1, false));
+    assertThat(replicas).containsKey(3);
+  }
+
+  @Test
   void transferKeepsItsSlotAndShowsProgressUntilTheLearnerHasCaughtUp() {
     ActorRef<ReplicaSupervisor.Command> supervisor = futureOwnerOf(3, 4);
     fill(supervisor, 3, 100);
@@ -188,7 +196,7 @@ class ReplicaSupervisorTest {
             repairs.ref(),
             raft,
             () -> diskFull,
-            () -> 1_000,
+            () -> handoffBytes,
             missingBytes::set,
             () -> concurrency,
             now -> transfers = now));

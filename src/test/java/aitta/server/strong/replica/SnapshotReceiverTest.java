@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.NodeId;
 import aitta.core.raft.HardState;
 import aitta.core.raft.Position;
+import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.Peers;
@@ -108,7 +109,7 @@ class SnapshotReceiverTest {
   }
 
   private static StrongMessage.ObjectsPage chunk(FetchObjects request, Position at, byte... next) {
-    List<Row> rows = List.of(new Row(new byte[] {1}, new byte[100]));
+    List<Row> rows = List.of(new Row(Layout.OBJECTS, new byte[100]));
     return new StrongMessage.ObjectsPage(request.id(), new SnapshotChunk(at, rows, next).encode());
   }
 
@@ -292,5 +293,16 @@ class SnapshotReceiverTest {
     assertThat(first.part()).isNull();
     assertThat(transfers.missingBytes).containsOnlyKeys(0);
     assertThat(ranges.get(1).part()).isNotNull();
+  }
+
+  @Test
+  void learnerOfAnEmptyRangeDoesNotWaitForSpace() {
+    learners = Set.of(0);
+    freeBytes = RESERVE;
+    first.begin(LEADER);
+    SnapshotChunk metadata =
+        new SnapshotChunk(AT, List.of(new Row(row('y'), new byte[8])), new byte[0]);
+    first.take(new StrongMessage.ObjectsPage(lastRequest().id(), metadata.encode()));
+    assertThat(first.part()).isNotNull();
   }
 }
