@@ -27,6 +27,7 @@ final class Alerts {
       List<ClusterReport.Node> nodes,
       List<HeldUpBy> heldUpBy) {
     List<Alert> all = new ArrayList<>();
+    Forecast forecast = new Forecast(view, reports, view.knownRing());
     for (ClusterReport.Node node : nodes) {
       NodeId id = new NodeId(node.id());
       if (node.status() == ClusterReport.Status.UNREACHABLE) {
@@ -37,7 +38,7 @@ final class Alerts {
         all.add(critical("unreachable", node.id(), "Node " + id + " cannot be reached; " + remedy));
       }
       if (isServing(view, id)) {
-        addConditions(node, all);
+        addConditions(node, forecast.mibToRefill(id), all);
         if (reports.hasSlowDisk(id)) {
           String text = "The disk of %s is slow or hangs, so other owners do its work. Check it.";
           all.add(critical(Alert.DISK_SLOW, node.id(), text.formatted(id)));
@@ -63,11 +64,11 @@ final class Alerts {
     heldUpBy.stream()
         .filter(one -> one.reason() != HeldUpBy.Reason.CATCHING_UP)
         .forEach(one -> all.add(warning("handoff-blocked", one.node(), one.describeMoves())));
-    all.addAll(new Forecast(view, reports, view.knownRing()).alerts());
+    all.addAll(forecast.alerts());
     return all.stream().distinct().sorted(Comparator.comparing(Alert::severity)).toList();
   }
 
-  private static void addConditions(ClusterReport.Node node, List<Alert> all) {
+  private static void addConditions(ClusterReport.Node node, long mibToRefill, List<Alert> all) {
     String id = node.id();
     if (node.diskFull()) {
       String text = "The disk of %s is full. The node refuses new data until you free some space.";
@@ -75,8 +76,9 @@ final class Alerts {
     }
     if (node.catchingUp() > 0) {
       String text =
-          "Node %s is catching up in %d of its ranges. That needs no action while the number falls; otherwise see the troubleshooting guide.";
-      all.add(warning("catching-up", id, text.formatted(id, node.catchingUp())));
+          "Node %s is catching up in %d of its ranges%s. That needs no action while it makes progress; otherwise see the troubleshooting guide.";
+      String left = mibToRefill > 0 ? ", with about " + mibToRefill + " MiB left to copy" : "";
+      all.add(warning("catching-up", id, text.formatted(id, node.catchingUp(), left)));
     }
     if (node.region() == null) {
       String text = "Node %s gets no ranges, because no region of the plan matches its zone %s.";

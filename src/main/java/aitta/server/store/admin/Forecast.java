@@ -36,6 +36,7 @@ final class Forecast {
     final double diskPerByte;
     int received;
     int dropped;
+    double lacking; // what other owners hold beyond this node, in the ranges that it owns
     double growth;
     double diskGrowth;
     double transientBytes; // the most that one transfer needs beyond the space that it keeps
@@ -92,6 +93,7 @@ final class Forecast {
     double diskPerByte = sources.stream().mapToDouble(load -> load.diskPerByte).min().orElse(1);
     loads.forEach(
         (id, load) -> {
+          load.lacking += set.isOwner(id) ? size - load.ownedBytes(range) : 0;
           double growth = 0;
           if (!target.contains(id)) {
             load.dropped += set.isOwner(id) ? 1 : 0;
@@ -114,6 +116,10 @@ final class Forecast {
 
   long bytesToCopy() {
     return Math.round(bytesToCopy);
+  }
+
+  long mibToRefill(NodeId id) {
+    return Math.round(load(id).lacking / (1 << 20));
   }
 
   List<ReplicationReport.Node> nodes() {

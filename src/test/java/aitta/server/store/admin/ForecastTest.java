@@ -185,4 +185,18 @@ class ForecastTest {
     ring = ring.withMember(new RingMember(id(4), "other", 0.1));
     assertThat(alerts()).containsExactly("unbalanced n4");
   }
+
+  @Test
+  void refillOfAWipedNodeShowsHowMuchIsLeft() {
+    room(99, 99, 99, 99);
+    reports.put(
+        id(2),
+        new NodeReport(
+            0, 0, 45 * MIB, Map.of(), Map.of(), 12, false, 0, List.of(), 0, "", "", 0, 0, 0,
+            List.of(), 0, 0, 0, Map.of()));
+    assertThat(Reports.cluster(view(), reports, Map.of()).alerts())
+        .singleElement()
+        .asString()
+        .contains("12 of its ranges, with about 75 MiB left");
+  }
 }
