@@ -114,13 +114,14 @@ final class BasicScenarios {
     List<Key> keys = keysOfOneRange(6, random);
     Script script = new Script(random, keys);
     boolean overwrites = random.nextInt(3) == 0;
-    script.damagedSurvivors(overwrites);
+    // A follower that lags needs a snapshot with holes, which needs feature level 4.
+    boolean mayLag = !Option.selectedBy(seed).contains(Option.UNFINALIZED);
+    script.damagedSurvivors(overwrites, mayLag);
     int nodes = 4 + random.nextInt(2);
     return new Plan(seed, nodes, nodes, 3, keys, script.actions())
         .with(Option.STRONG_BUCKET)
         .with(Option.MODERATE_SKEW)
         .with(Option.RAFT_STORAGE_FAULTS)
-        .with(Option.UNFINALIZED, false) // Snapshots with holes need feature level 4.
         .with(Option.REMOVAL_MUST_END)
         .with(Option.OVERWRITTEN_DAMAGE, overwrites);
   }

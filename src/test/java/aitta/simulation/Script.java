@@ -139,7 +139,7 @@ final class Script {
    * and strong rows, and the other loses another value. That other survivor may also lag behind the
    * Raft log.
    */
-  void damagedSurvivors(boolean overwrites) {
+  void damagedSurvivors(boolean overwrites, boolean mayLag) {
     int[] owners = someOrder();
     for (int key = 0; key < keys.size(); key++) {
       strictWrites(key, 1);
@@ -147,7 +147,7 @@ final class Script {
     strongRequests(8);
     add(Kind.STRICT_DELETE, 0, Plan.ANY, 0);
     at += 3_000;
-    boolean lags = random.nextBoolean();
+    boolean lags = random.nextBoolean() && mayLag;
     if (lags) {
       long back = at + 12_000;
       add(Kind.CRASH, 0, owners[1], back - at);

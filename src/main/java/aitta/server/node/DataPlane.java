@@ -4,6 +4,7 @@ import static aitta.server.support.concurrent.Supervision.every;
 
 import aitta.api.Alert;
 import aitta.api.MetricsReport;
+import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.handoff.Decommission;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
@@ -192,11 +194,16 @@ public final class DataPlane implements Part {
     clock.alert(self).ifPresent(alerts::add);
     String zone = settings.node().zone();
     RingMember wanted = new RingMember(settings.node().id(), zone, settings.node().weight());
-    if (context.view().get().knownRing().wouldLeaveRegion(wanted)) {
-      String text = "Node %s ignores its zone %s, which is outside its region. Correct AITTA_ZONE.";
-      alerts.add(Alert.warning("zone-ignored", self, text.formatted(self, zone)));
-    }
+    zoneAlert(context.view().get().knownRing(), wanted).ifPresent(alerts::add);
     actors.report(context.view().get(), alerts);
+  }
+
+  static Optional<Alert> zoneAlert(Ring ring, RingMember wanted) {
+    String id = wanted.id().value();
+    String text = "Node %s ignores its zone %s, which is outside its region. Correct AITTA_ZONE.";
+    return ring.wouldLeaveRegion(wanted)
+        ? Optional.of(Alert.warning("zone-ignored", id, text.formatted(id, wanted.zone())))
+        : Optional.empty();
   }
 
   /** On a full disk, the journal must leave the reserve to flushes and compactions. */
