@@ -85,7 +85,7 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
   private static void retireIfReleased(RaftProtocol raft, Message.Body body) {
     if (!(body instanceof Committed committed && committed.last().epoch() == raft.epoch())) {
       raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS); // A candidate may still need its vote.
-    } else if (committed.last().index() == 0 && raft.state.table() != HardState.Table.COPYING) {
+    } else if (committed.awaitsSuccessor() && raft.state.table() != HardState.Table.COPYING) {
       raft.wakeIn(SUCCESSOR_POLL_MILLIS);
     } else {
       SnapshotTransfer.leave(raft);

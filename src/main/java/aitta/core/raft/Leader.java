@@ -210,7 +210,7 @@ record Leader(
             .filter(id -> !id.equals(raft.self) && !raft.members.previousOwners().contains(id))
             .allMatch(successor -> progress(successor).matchIndex() >= first);
     Position applied = raft.applied();
-    return new Committed(isHandedOff ? applied : new Position(applied.epoch(), 0, 0), 0);
+    return isHandedOff ? new Committed(applied, 0) : Committed.awaitingSuccessor(applied.epoch());
   }
 
   private static void append(RaftProtocol raft, NodeId to, long before, List<Entry> entries) {

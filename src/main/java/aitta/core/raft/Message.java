@@ -88,11 +88,19 @@ public record Message(int epoch, long term, Body body) {
    * Announces that all entries up to {@code last} are committed and on the leader's disk. It needs
    * no acknowledgement.
    *
-   * @param last for a former owner, the index is 0 while its successor lacks the data
    * @param minMatchIndex as in {@link Append}, so that followers compact their logs without further
    *     writes
    */
-  public record Committed(Position last, long minMatchIndex) implements Body {}
+  public record Committed(Position last, long minMatchIndex) implements Body {
+    /** Asks a former owner to keep its data, because its successor still lacks it. */
+    static Committed awaitingSuccessor(int epoch) {
+      return new Committed(new Position(epoch, 0, 0), 0);
+    }
+
+    boolean awaitsSuccessor() {
+      return last.index() == 0;
+    }
+  }
 
   /**
    * Asks a follower to confirm that the sender is still the leader, so that a read can be served.

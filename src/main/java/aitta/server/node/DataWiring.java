@@ -85,6 +85,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -487,7 +488,8 @@ final class DataWiring {
     BucketSize strong = logSizes.measure(logs.running().keySet());
     RangeStatistics held =
         statistics.total().plus(new RangeStatistics(strong.keys(), strong.bytes()));
-    Map<Integer, Long> rangeBytes = logSizes.bytesByRange();
+    Map<Integer, Long> rangeBytes = new HashMap<>();
+    logs.running().keySet().forEach(range -> rangeBytes.put(range, logSizes.bytesOf(range)));
     for (int range : local.router().replicas().keySet()) {
       statistics
           .of(range)

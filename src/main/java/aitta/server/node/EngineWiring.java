@@ -79,14 +79,10 @@ public final class EngineWiring {
     RaftSizes sizes =
         new RaftSizes(
             new RaftTables(setup.disk().raftStore(), setup.disk()::logTable, this::raftEpoch));
-    logHandoff = new RaftHandoff(router, sizes, owners, this::hasLearners);
+    logHandoff = new RaftHandoff(router, sizes, owners);
     local.startHints(routes);
     engines = startEngines();
     repair = new RepairWiring(setup, local, logHandoff, handoffRate);
-  }
-
-  private boolean hasLearners() {
-    return setup.metadata().view().level().includes(FeatureLevel.FOURTH);
   }
 
   private Members membersOf(int range) {
@@ -96,7 +92,8 @@ public final class EngineWiring {
         logStates.isIncoming(range) && !owners.owns(range)
             ? List.of(owners.self())
             : owners.ring().target().get(range);
-    return hasLearners() ? voters.movingTo(target) : voters;
+    boolean hasLearners = setup.metadata().view().level().includes(FeatureLevel.FOURTH);
+    return hasLearners ? voters.movingTo(target) : voters;
   }
 
   /**

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * replica keeps serving requests meanwhile.
  */
 public final class EventualLiveReplica implements LiveReplica {
-
   private final SavedPosition position;
   private final long keys;
   private final RowScan scan;

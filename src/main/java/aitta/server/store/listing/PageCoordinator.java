@@ -181,7 +181,6 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
    * other range.
    */
   private List<RangeOwners> leadersFirst(String bucket) {
-
     Set<Integer> its = Set.copyOf(spread.rangesOf(bucket, routes.size()));
     return routes.stream()
         .map(

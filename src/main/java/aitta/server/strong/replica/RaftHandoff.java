@@ -1,20 +1,14 @@
 package aitta.server.strong.replica;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.engine.RaftCopies;
 import aitta.server.strong.table.RaftSizes;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 
-/**
- * Moves Raft replicas to and from this node. This class is thread-safe.
- *
- * @param hasLearners whether all nodes support learners, which needs feature level 4
- */
-public record RaftHandoff(
-    RaftRouter logs, RaftSizes sizes, Owners owners, BooleanSupplier hasLearners)
-    implements RaftCopies {
+/** Moves Raft replicas to and from this node. This class is thread-safe. */
+public record RaftHandoff(RaftRouter logs, RaftSizes sizes, Owners owners) implements RaftCopies {
   /**
    * A learner that has lost contact with its leader stops counting as caught up after this time.
    */
@@ -38,7 +32,7 @@ public record RaftHandoff(
    */
   @Override
   public boolean catchUp(int range) {
-    if (!hasLearners.getAsBoolean()
+    if (!logs.setup().level().get().includes(FeatureLevel.FOURTH)
         || !owners.ring().removedOwnersOf(owners.replicaSet(range)).isEmpty()) {
       return true;
     }

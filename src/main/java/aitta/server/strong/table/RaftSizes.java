@@ -77,13 +77,6 @@ public final class RaftSizes {
     return measured == null ? 0 : measured.size().bytes();
   }
 
-  /** Returns a new map with the size of each range at the last call of {@link #measure}. */
-  public Map<Integer, Long> bytesByRange() {
-    Map<Integer, Long> sizes = new HashMap<>();
-    last.forEach((table, measured) -> sizes.put(table.range(), measured.size().bytes()));
-    return sizes;
-  }
-
   /** Returns the live bytes of each table at the last call of {@link #measure}. */
   public Map<TableId, Long> liveBytes() {
     Map<TableId, Long> sizes = new HashMap<>();

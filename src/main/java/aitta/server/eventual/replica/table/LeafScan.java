@@ -31,7 +31,6 @@ public final class LeafScan implements RowScan {
    */
   public LeafScan(
       RowStore store, TableId table, byte[] from, byte[] lowerBound, byte[] upperBound) {
-
     this.lowerBound = lowerBound;
     this.upperBound = upperBound;
     byte[] listed = RowNames.leafIndexRow();

@@ -46,7 +46,6 @@ record StoredReplicas(ContinuousBackup.Source node, NodeIdentity identity, Strin
 
   @Override
   public List<LiveReplica> changed(Map<Integer, SavedPosition> saved) {
-
     List<LiveReplica> changed = new ArrayList<>();
     try {
       tables(node.marks().keySet())
