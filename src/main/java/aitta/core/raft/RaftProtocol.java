@@ -72,6 +72,7 @@ public final class RaftProtocol {
   Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
   // The epoch in which an operator accepted data loss, or 0 if that has not happened since startup.
   int lossAcceptedIn;
+  boolean isOnCopiedDisk;
   Position detached = Position.START;
   long wakeAt = Long.MIN_VALUE / 2; // the first tick is due immediately
   // The number of pre-vote rounds since a leader was last known, up to a limit. Each round doubles
@@ -257,6 +258,11 @@ public final class RaftProtocol {
     detached = newest;
   }
 
+  /** Sets whether the disk may predate votes in epochs that this replica has yet to learn. */
+  public void setOnCopiedDisk(boolean isCopied) {
+    isOnCopiedDisk = isCopied;
+  }
+
   /** Sets the nodes to which a leader does not yield even if they are preferred owners. */
   public void passOver(Set<NodeId> nodes) {
     passedOver = nodes;
@@ -410,7 +416,6 @@ public final class RaftProtocol {
       }
     } else if (signal == Fact.Signal.LOSS_ACCEPTED) {
       learners = Set.of(); // A learner may hold what is given up, so it needs a new snapshot.
-
       if (isBlockedByDataLoss()) {
         Recovering.lossAccepted(this);
       }

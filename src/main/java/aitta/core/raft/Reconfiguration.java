@@ -20,6 +20,11 @@ final class Reconfiguration {
     boolean wasFutureOwner = raft.members.futureOwners().contains(raft.self);
     boolean isVoter = next.all().contains(raft.self);
     if (next.epoch() > raft.state.epoch()) {
+      // A learner's handoff began after its start, so it cannot have voted in the next epoch yet.
+      boolean isPromoted = raft.isLearner() && next.epoch() == raft.state.epoch() + 1;
+      if (raft.isOnCopiedDisk && isVoter && !wasVoter && !isPromoted) {
+        raft.state = raft.state.lost(HardState.Loss.COPIED);
+      }
       raft.promises = next.epoch() == raft.state.epoch() + 1 ? ofVoters(raft, next) : Map.of();
       adopt(raft, next);
       raft.state = raft.state.epoch(next.epoch());

@@ -107,7 +107,8 @@ final class ActiveRaftReplica {
     RaftTable rows = new RaftTable(table, setup.store());
     events = new PendingEvents(table, setup.store(), stored);
     long loss = setup.lost().loss();
-    boolean isLost = setup.lost().has(range) && !rows.hasRecordedLoss(loss);
+    boolean isSuspect = setup.lost().has(range) || setup.lost().mayPredate(members, setup.self());
+    boolean isLost = isSuspect && !rows.hasRecordedLoss(loss);
     if (isLost) {
       events.recordLoss(loss);
     } else {
@@ -121,9 +122,10 @@ final class ActiveRaftReplica {
         new RaftProtocol(
             setup.self(),
             members,
-            isLost ? stored.lost(setup.lost().evidence()) : stored,
+            isLost ? stored.lost(setup.lost().evidence(range)) : stored,
             loader,
             setup.random());
+    raft.setOnCopiedDisk(setup.lost().mayBeCopy());
     requests = new ClientRequests(table, setup, raft, this::step, self, timers);
     disks = new DiskAvoidance(setup, raft, this::step);
     learner = new LearnerProgress(range, setup, raft);

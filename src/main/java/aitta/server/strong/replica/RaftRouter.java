@@ -2,6 +2,7 @@ package aitta.server.strong.replica;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Confirmation;
+import aitta.core.raft.Members;
 import aitta.core.raft.Message;
 import aitta.core.raft.ReplicaProgress;
 import aitta.core.ring.Owners;
@@ -114,11 +115,13 @@ public record RaftRouter(
   private void beginIfUrgent(Owners owners, int range) {
     ReplicaSet set = owners.replicaSet(range);
     Ring ring = owners.ring();
+    Members members = RaftSetup.membersOf(owners, range);
     boolean isUrgent =
         set.before().stream()
                 .filter(former -> !set.isOwner(former))
                 .anyMatch(former -> ring.isLeaving(former) || !ring.members().containsKey(former))
-            || !RaftSetup.membersOf(owners, range).keepsMajority();
+            || !members.keepsMajority()
+            || setup.lost().mayPredate(members, owners.self());
     if (isUrgent && set.isOwner(owners.self())) {
       supervisor.tell(new RaftSupervisor.Start(range));
     }

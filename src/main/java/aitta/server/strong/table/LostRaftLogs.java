@@ -1,6 +1,8 @@
 package aitta.server.strong.table;
 
+import aitta.core.model.NodeId;
 import aitta.core.raft.HardState.Loss;
+import aitta.core.raft.Members;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Set;
@@ -47,13 +49,26 @@ public final class LostRaftLogs {
     return ranges.contains(range);
   }
 
+  /** Returns whether the directory may be a copy, whose ring lacks the later changes of owners. */
+  public boolean mayBeCopy() {
+    return evidence != Loss.SUSPECTED;
+  }
+
+  /** Returns whether this node may have joined a range, and voted, after the copy was made. */
+  public boolean mayPredate(Members members, NodeId self) {
+    return mayBeCopy()
+        && members.epoch() > 1
+        && members.all().contains(self)
+        && !members.wasSoleOwner(self);
+  }
+
   /** Returns the number that identifies the most recent data loss. */
   public long loss() {
     return loss;
   }
 
-  public Loss evidence() {
-    return evidence;
+  public Loss evidence(int range) {
+    return has(range) ? evidence : Loss.COPIED;
   }
 
   /** Removes a range from the set, after its replica has recorded the loss in its table. */

@@ -61,6 +61,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /** Tests how the Raft replicas of one range, each on its own RocksDB files, survive damage. */
@@ -70,6 +71,7 @@ class DamagedRangeTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
+  private static final NodeId D = new NodeId("d");
   private static final Span LOG = new Span(RaftTable.row(0), RaftTable.row(Long.MAX_VALUE));
   private static final String ABSENT = "$-1\r\n";
 
@@ -480,6 +482,73 @@ class DamagedRangeTest {
     start(C);
     assertThat(run("GET", "oats")).contains("newer");
     awaitEqualTables();
+  }
+
+  @Test
+  void learnerSuppliesTheOnlyIntactCopyOfAKey() {
+    members = new Members(1, List.of(A), List.of()).movingTo(List.of(A, B));
+    List.of(A, B).forEach(this::start);
+    run("MSET", "oats", "rolled", "rye", "dark");
+    run("HSET", "cart", "sacks", "many");
+    await()
+        .until(
+            () -> {
+              replicas.get(B).tell(RaftReplica.ContactLeader.INSTANCE);
+              return replicas.get(B).states.learnerCaughtUpNanos.containsKey(RANGE);
+            });
+
+    damage(A, row("oats"));
+    assertNothingIsLost();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void ownerWhoseSnapshotIsBlockedReportsThatItIsBehind(boolean replacesDeadOwner) {
+    leaveABehindTheLog();
+    if (replacesDeadOwner) {
+      List.of(B, C).forEach(this::stop);
+      members = new Members(2, List.of(B, C, D), members.owners(), Set.of(A));
+      List.of(B, C).forEach(this::start);
+    }
+    NodeId waiting = replacesDeadOwner ? D : A;
+    replicas.values().forEach(one -> one.drops = StrongMessage.FetchObjects.class::isInstance);
+    start(waiting);
+    run("SET", "new", "1");
+    await().until(() -> replicas.get(waiting).states.behind(range -> true) == 1);
+
+    replicas.values().forEach(one -> one.drops = request -> false);
+    await().until(() -> replicas.get(waiting).states.behind(range -> true) == 0);
+    awaitEqualTables();
+  }
+
+  /** Only A and D have the last write, and D returns from a copy that predates its ownership. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void copyFromBeforeANodeBecameAnOwnerDoesNotOutvoteTheLastWrite(boolean startsInOldEpoch) {
+    begin(A, B, C);
+    Members old = members;
+    old.owners().forEach(this::stop);
+    members = new Members(2, List.of(A, B, D), old.owners(), Set.of(C));
+    List.of(A, B).forEach(this::start);
+    run("SET", "oats", "stale");
+    stop(B);
+    start(D);
+    run("SET", "oats", "rolled");
+    List.of(A, D).forEach(this::stop);
+    systems.remove(D).close();
+    systems.put(D, TestSystem.withLargeMemtables(dir.resolve("copy")));
+
+    RaftReplicaUnderTest copy =
+        new RaftReplicaUnderTest(
+            systems.get(D), D, startsInOldEpoch ? old : members, replicas, HardState.Loss.COPIED);
+    await().until(() -> copy.router.running().getOrDefault(RANGE, Optional.empty()).isPresent());
+    copy.tell(new RaftReplica.OwnersChanged(members));
+    replicas.put(D, copy);
+    start(B);
+    await().until(() -> new RaftTable(TABLE, store(D)).hardState().isLost());
+
+    start(A);
+    assertNothingIsLost();
   }
 
   private void leaveABehindTheLog() {

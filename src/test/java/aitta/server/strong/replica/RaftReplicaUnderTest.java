@@ -193,11 +193,20 @@ public final class RaftReplicaUnderTest {
   /** Starts a replica that exchanges messages with those that are in {@code network}. */
   RaftReplicaUnderTest(
       TestSystem system, NodeId self, Members members, Map<NodeId, RaftReplicaUnderTest> network) {
+    this(system, self, members, network, Loss.SUSPECTED);
+  }
+
+  RaftReplicaUnderTest(
+      TestSystem system,
+      NodeId self,
+      Members members,
+      Map<NodeId, RaftReplicaUnderTest> network,
+      Loss evidence) {
     this(
         system,
         system.store(),
         TableId.log(RANGE),
-        new LostRaftLogs(List.of(), 1, Loss.SUSPECTED, (ranges, loss) -> {}),
+        new LostRaftLogs(List.of(), 1, evidence, (ranges, loss) -> {}),
         members,
         0,
         self,
