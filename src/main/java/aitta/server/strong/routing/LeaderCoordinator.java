@@ -266,6 +266,7 @@ final class LeaderCoordinator implements Coordinator {
     private final boolean wasReachable; // this node's view when the request was sent
     private final LeaderSuspicion suspicion;
     private long transferUntilNanos; // the request is not resent during a large transfer
+    private long halfTimeNanos; // halfway from the last sign of life to the deadline
     private long reportedNanos; // when the last progress report arrived, if there was one
     private boolean hasReported;
 
@@ -278,6 +279,7 @@ final class LeaderCoordinator implements Coordinator {
       this.suspicion =
           new LeaderSuspicion(now, lastAttemptNanos, wasReachable, !route.remote().isEmpty());
       this.transferUntilNanos = now + transferNanos(asked);
+      this.halfTimeNanos = now + (lastAttemptNanos - now) / 2;
     }
 
     /**
@@ -289,6 +291,7 @@ final class LeaderCoordinator implements Coordinator {
       boolean isTransfer = isRedis && report.proceedId() == 0;
       hasReported = true;
       reportedNanos = now;
+      halfTimeNanos = now + request.timeout().toNanos() / 2;
       suspicion.restart(now, isTransfer);
       long queuedNanos = running.overdueNanos(now);
       if (!isRedis
@@ -332,7 +335,8 @@ final class LeaderCoordinator implements Coordinator {
      * <p>If B has become unreachable, A retries at C if that is safe, and otherwise reports an
      * unknown outcome to the client. If B is reachable but unresponsive, A notifies C, which may
      * start an election. An idempotent request without a deduplication id is then resent once, in
-     * case a message was lost. Other requests keep waiting for B.
+     * case a message was lost. A refusal of a resent write leaves its outcome unknown, so a write
+     * with such an id is resent only after half of its time. Other requests keep waiting for B.
      */
     @Override
     void wake(long now, boolean isLate) {
@@ -348,7 +352,8 @@ final class LeaderCoordinator implements Coordinator {
         suspicion.restart(now, false);
       }
       boolean isInTransfer = now - transferUntilNanos < 0;
-      boolean isLost = isSilent && (!wasReachable || !isRepeated && !hasDedupId && !isInTransfer);
+      boolean mayResend = hasDedupId ? now - halfTimeNanos >= 0 : !isRepeated;
+      boolean isLost = isSilent && (!wasReachable || mayResend && !isInTransfer);
       if ((isGone || isLost) && mayAskAnother() && !isLate) {
         isRepeated = true;
         ask(null);

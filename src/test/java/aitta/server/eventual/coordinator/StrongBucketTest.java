@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests requests that need a strong bucket. Nodes a, b and c are the owners, and a is the initial
@@ -177,6 +178,18 @@ class StrongBucketTest {
     cluster.elect("b");
     assertThat(d.ask(WRITE)).isEqualTo(LEADERS_OUTCOME);
     assertThat(cluster.executedBy).containsExactly("a", "b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {StrongMessage.ForwardToLeader.class, PeerMessage.Forwarded.class})
+  void redisWriteIsResentAfterALostMessage(Class<?> lost) {
+    cluster.leadersOutcome = new Outcome.CommandsDone(new byte[] {'+'});
+    cluster.network.holdWhere((to, envelope) -> lost.isInstance(envelope.message()));
+    CompletableFuture<Outcome> outcome =
+        d.submit(new Request.RunCommands(STRONG_KEY, new byte[0], false, Duration.ofSeconds(2)));
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    cluster.network.lose();
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.CommandsDone.class);
   }
 
   @Test
