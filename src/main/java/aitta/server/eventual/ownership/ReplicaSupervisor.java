@@ -1,6 +1,7 @@
 package aitta.server.eventual.ownership;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
@@ -327,7 +328,15 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     return Objects.requireNonNull(nonOwnerReplicas.get(range)).isBeingFilled(owners::isReachable)
         || (one != null
             && one.awaitsRaft
+            && isNextOwner(range)
             && owners.of(range).stream().allMatch(owners::isReachable));
+  }
+
+  /** After a change of plans, another node may come first, and may be waiting for a slot itself. */
+  private boolean isNextOwner(int range) {
+    return NextReplicaSet.in(owners.ring(), owners.replicaSet(range))
+        .filter(next -> next.isOwner(owners.self()))
+        .isPresent();
   }
 
   /** The Raft log comes second, because its leader has to keep entries for a learner. */
