@@ -105,10 +105,6 @@ class RetryStormIT {
         assertThat(response).isEqualTo("+OK\r\n");
         return false;
       }
-      if (response.isEmpty()) { // The connection was dropped before the node knew of a write.
-        node.client().get(Paths.key(bucket, attempt.write().key())).expect(404);
-        return false;
-      }
       assertThat(response).containsPattern("^HTTP/1.1 (204|429)");
       boolean isRefused = response.startsWith("HTTP/1.1 429");
       node.client().get(Paths.key(bucket, attempt.write().key())).expect(isRefused ? 404 : 200);

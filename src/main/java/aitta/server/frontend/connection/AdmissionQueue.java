@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +30,9 @@ import org.jspecify.annotations.Nullable;
  * signal than length.
  *
  * <p>That delay shows no queue on another node, such as the leader of a strong range, and clients
- * may be less patient than their timeout. A congestion window therefore limits the requests too
- * (Jacobson, <em>Congestion Avoidance and Control</em>, 1988). It halves while most requests
- * succeed only after their clients have given up, and grows otherwise. Requests that are slow but
- * in time, or that wait in vain for a dead owner, do not shrink it.
+ * may be less patient than their timeout. A {@link CongestionWindow} therefore limits the requests
+ * too. While it does, a client that is still waiting gets its refusal after {@link
+ * #CONGESTED_WAIT}. That is much cheaper than the new connection of a client that gives up.
  */
 public final class AdmissionQueue {
   /**
@@ -43,11 +43,13 @@ public final class AdmissionQueue {
     private final long arrivalNanos;
     private final long timeoutNanos;
     private final boolean isExpiredOnEntry;
+    private final BooleanSupplier isAbandoned;
     // The following fields are guarded by the queue's monitor.
     private State state = State.OVER;
     private int ownExtraSlots;
 
-    private Slot(long arrivalNanos, long timeoutNanos, long now) {
+    private Slot(long arrivalNanos, long timeoutNanos, BooleanSupplier isAbandoned, long now) {
+      this.isAbandoned = isAbandoned;
       this.arrivalNanos = arrivalNanos;
       this.timeoutNanos = timeoutNanos;
       this.isExpiredOnEntry = isExpired(now);
@@ -70,6 +72,13 @@ public final class AdmissionQueue {
 
     private boolean isExpired(long now) {
       return now - arrivalNanos > timeoutNanos / 4 * 3;
+    }
+
+    /** An early refusal would not reach a client that has closed, so its request keeps its time. */
+    private boolean isShed(long now) {
+      return now - arrivalNanos > CONGESTED_WAIT.toNanos()
+          && window.isCongested(now)
+          && !isAbandoned.getAsBoolean();
     }
 
     private void become(State next) {
@@ -110,7 +119,7 @@ public final class AdmissionQueue {
     public Slot resume(long waitedNanos) {
       long now = nanos.getAsLong();
       long age = Math.min(now - arrivalNanos, unseenNanos() + waitedNanos);
-      Slot next = new Slot(now - age, timeoutNanos, now);
+      Slot next = new Slot(now - age, timeoutNanos, isAbandoned, now);
       if (!next.isExpiredOnEntry && next.tryAddSlot()) {
         next.complete(true);
         return next;
@@ -118,11 +127,14 @@ public final class AdmissionQueue {
       return enter(next, now);
     }
 
-    /** Records that the request has succeeded, and whether its client had given up by then. */
-    public void succeeded(boolean wasAbandoned) {
+    /** Records that the request has succeeded, whether or not its client is still waiting. */
+    public void succeeded() {
       synchronized (AdmissionQueue.this) {
-        wasted += wasAbandoned ? 1 : -1;
-        adaptWindow(nanos.getAsLong());
+        if (isAbandoned.getAsBoolean()) {
+          window.onWasted(running, queued, nanos.getAsLong());
+        } else {
+          window.onDelivered();
+        }
       }
     }
 
@@ -170,14 +182,8 @@ public final class AdmissionQueue {
    */
   static final int USUAL = 64;
 
-  /** With fewer requests than this, a node is not congested, whatever its clients do. */
-  private static final int LEAST_WINDOW = USUAL / 2;
-
-  /**
-   * How many requests are served newest first for each client that gives up. A standing queue can
-   * then make only one request in 17 late, and a single impatient client delays the others little.
-   */
-  static final int OVERTAKES = 16;
+  /** How long a request may wait during congestion. This is the interval of CoDel (RFC 8289). */
+  static final Duration CONGESTED_WAIT = Duration.ofMillis(100);
 
   /**
    * The sampling interval for measuring the dispatcher delay: one in this many immediately admitted
@@ -200,6 +206,7 @@ public final class AdmissionQueue {
   private final LongSupplier nanos;
   private final LongSupplier unseenNanos;
   private final int maxSlots;
+  private final CongestionWindow window;
   // Requests that have left are removed when they reach an end, or by the next sweep.
   private final Deque<Slot> waiting = new ArrayDeque<>();
   private final AtomicBoolean isMeasuring = new AtomicBoolean();
@@ -210,9 +217,6 @@ public final class AdmissionQueue {
   private int entered;
   private int overtakes; // how many requests may still be served newest first; at most `queued`
   private boolean isSweepDue;
-  private int window;
-  private int wasted; // late successes less timely ones, since the window was adapted
-  private long windowNanos;
 
   /**
    * Creates an empty queue.
@@ -248,12 +252,7 @@ public final class AdmissionQueue {
     this.nanos = nanos;
     this.unseenNanos = unseenNanos;
     this.maxSlots = maxSlots;
-    this.window = maxSlots;
-    this.windowNanos = nanos.getAsLong();
-  }
-
-  long nowNanos() {
-    return nanos.getAsLong();
+    this.window = new CongestionWindow(maxSlots);
   }
 
   /** Returns the age with which a request enters now; see {@link PauseDetector#unseenNanos}. */
@@ -263,7 +262,7 @@ public final class AdmissionQueue {
 
   /** Returns whether a recent pause would use up the time of a request that entered now. */
   public boolean wouldExpire(Duration timeout) {
-    return new Slot(0, timeout.toNanos(), unseenNanos()).isExpiredOnEntry;
+    return new Slot(0, timeout.toNanos(), () -> false, unseenNanos()).isExpiredOnEntry;
   }
 
   /** Returns the earliest time at which input that is seen now may have arrived. */
@@ -271,42 +270,20 @@ public final class AdmissionQueue {
     return nanos.getAsLong() - unseenNanos();
   }
 
-  /** Enqueues a request. The slot is already complete unless the request has to wait. */
-  public Slot enter(Duration timeout) {
-    return enter(timeout, unseenNanos());
-  }
-
-  /** Enqueues a client's request, whose age includes any wait at the {@link SetupGate}. */
-  public Slot enter(Duration timeout, ClientConnection client) {
-    Slot slot = enter(timeout, Math.max(client.waitedNanos(), unseenNanos()));
-    client.setUp.complete(null); // Only now, so that the request can take over the setup's slot.
-    return slot;
-  }
-
-  /** Enqueues the setup of a connection, which a pause of the process does not expire. */
-  Slot enterSetup(Duration timeout) {
-    return enter(timeout, 0);
-  }
-
-  private Slot enter(Duration timeout, long ageNanos) {
-    long now = nanos.getAsLong();
-    return enter(new Slot(now - ageNanos, TimeUnit.NANOSECONDS.convert(timeout), now), now);
-  }
-
   /**
-   * Returns the same protocol, whose clients notify this queue when they give up. The protocol must
-   * drop their queued requests, which would otherwise overwrite the retries that overtake them.
+   * Enqueues a request. The slot is already complete unless the request has to wait.
+   *
+   * @param isAbandoned whether the client has closed without its response; must not block
    */
-  public ClientPort.Protocol watching(ClientPort.Protocol protocol) {
-    return client -> {
-      client.whenAbandoned(this::onAbandoned);
-      return protocol.apply(client);
-    };
+  public Slot enter(Duration timeout, BooleanSupplier isAbandoned) {
+    long now = nanos.getAsLong();
+    long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
+    return enter(new Slot(now - unseenNanos(), timeoutNanos, isAbandoned, now), now);
   }
 
-  /** Serves the newest requests for a while, because the oldest may be abandoned next. */
-  synchronized void onAbandoned() {
-    overtakes = Math.min(queued, overtakes + OVERTAKES);
+  /** Enqueues a request whose client waits for the whole timeout. */
+  public Slot enter(Duration timeout) {
+    return enter(timeout, () -> false);
   }
 
   private Slot enter(Slot slot, long now) {
@@ -333,9 +310,9 @@ public final class AdmissionQueue {
   }
 
   /**
-   * Refuses the queued requests that have expired. Also measures the dispatcher delay, because the
-   * CPU may have caught up while no request entered or left the queue. This method reschedules
-   * itself until the queue is empty.
+   * Refuses the queued requests that have waited too long. Also measures the dispatcher delay,
+   * because the CPU may have caught up while no request entered or left the queue. This method
+   * reschedules itself until the queue is empty.
    */
   private void sweep() {
     long now = nanos.getAsLong();
@@ -346,10 +323,12 @@ public final class AdmissionQueue {
           overtakes++;
           slot.become(State.OVER);
           expired.add(slot);
+        } else if (slot.state == State.QUEUED && slot.isShed(now)) {
+          slot.become(State.OVER);
+          expired.add(slot);
         }
       }
       waiting.removeIf(slot -> slot.state != State.QUEUED);
-      adaptWindow(now);
       isSweepDue = !waiting.isEmpty();
       if (isSweepDue) {
         later.execute(this::sweep);
@@ -376,21 +355,8 @@ public final class AdmissionQueue {
   }
 
   private boolean hasRoom() {
-    return running < Math.min(limit, window) && running + extraSlots < maxSlots;
-  }
-
-  /** Adjusts the congestion window, at most once per sweep interval. */
-  private void adaptWindow(long now) {
-    if (now - windowNanos < TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS)) {
-      return;
-    }
-    boolean isCongested = wasted > 0 && running >= LEAST_WINDOW;
-    window =
-        isCongested
-            ? Math.max(LEAST_WINDOW, Math.min(window, running) / 2)
-            : window + Math.min(maxSlots - window, window / 16);
-    wasted = 0;
-    windowNanos = now;
+    return running < Math.min(limit, window.size(nanos.getAsLong()))
+        && running + extraSlots < maxSlots;
   }
 
   /**
@@ -441,6 +407,9 @@ public final class AdmissionQueue {
   /** Takes the queued request that should run now, or returns null if none may. */
   private synchronized @Nullable Slot next() {
     while (queued > 0 && hasRoom()) {
+      if (window.isCongested(nanos.getAsLong())) {
+        overtakes = 0; // An abandoned write would otherwise run after its own retry.
+      }
       Slot next = overtakes > 0 ? waiting.removeLast() : waiting.removeFirst();
       if (next.state == State.QUEUED) {
         overtakes = next.isExpired(nanos.getAsLong()) ? overtakes + 1 : Math.max(0, overtakes - 1);

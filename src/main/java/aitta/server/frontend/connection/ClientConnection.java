@@ -27,13 +27,10 @@ public final class ClientConnection {
   final CompletableFuture<Void> headTimedOut = new CompletableFuture<>();
   final CompletableFuture<Void> reset = new CompletableFuture<>();
 
-  /** Completes when the first bytes arrive, or when the input ends without any. */
+  // These two signals also complete when the client closes first.
   final CompletableFuture<Void> firstInput = new CompletableFuture<>();
+  final CompletableFuture<Void> firstOutput = new CompletableFuture<>();
 
-  /** Completes at the first request or output, such as the costly part of a TLS handshake. */
-  final CompletableFuture<Void> setUp = new CompletableFuture<>();
-
-  private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
   private final InetSocketAddress address;
   private final InetSocketAddress localAddress;
   private final ClientPort.Limits limits;
@@ -41,7 +38,6 @@ public final class ClientConnection {
   private volatile boolean hasInputEnded;
   private volatile boolean isReading;
   private volatile boolean wasTooSlow;
-  private volatile long waitedNanos;
   // The following fields are guarded by this object's monitor.
   private final ClientPace pace;
   private final Set<Runnable> closeActions = new HashSet<>();
@@ -72,23 +68,9 @@ public final class ClientConnection {
     return localAddress;
   }
 
-  /** Returns how long the first input waited at the {@link SetupGate}, or 0 after any output. */
-  long waitedNanos() {
-    return waitedNanos;
-  }
-
-  void startSetup(long waitedNanos) {
-    this.waitedNanos = waitedNanos;
-  }
-
-  /** Returns whether the client has given up: it has closed its side without its response. */
-  public boolean isAbandoned() {
-    return abandoned.isDone();
-  }
-
-  /** Runs an action once {@link #isAbandoned} holds. */
-  public void whenAbandoned(Runnable action) {
-    abandoned.thenRun(action);
+  /** Returns whether the client has closed its sending side, and may have stopped waiting. */
+  public boolean hasInputEnded() {
+    return hasInputEnded;
   }
 
   /** Returns whether the client may still send something. */
@@ -198,11 +180,6 @@ public final class ClientConnection {
     }
   }
 
-  void onOutput() {
-    waitedNanos = 0;
-    setUp.complete(null);
-  }
-
   /** Records that the previous write is complete, and the size of the next one, which may be 0. */
   synchronized void setWriting(int bytes) {
     usedNanos = now();
@@ -213,28 +190,22 @@ public final class ClientConnection {
 
   void onInputEnded() {
     hasInputEnded = true;
-    // A request that expired in a pause is refused before the close that follows it is seen.
-    if (isInRequest() || limits.unseenNanos().getAsLong() > 0) {
-      abandoned.complete(null);
-    }
-    endSetup();
+    endHandshake();
     onInputEnded.run();
   }
 
-  private synchronized boolean isInRequest() {
-    return phase != Phase.IDLE;
-  }
-
-  private void endSetup() {
+  private void endHandshake() {
+    firstOutput.complete(null);
     firstInput.complete(null);
-    setUp.complete(null);
   }
 
   /** Runs the actions of {@link #whenClosed}. */
-  public synchronized void onClosed() {
-    isClosed = true;
-    endSetup();
-    Set.copyOf(closeActions).forEach(this::runCloseActionNow);
+  public void onClosed() {
+    synchronized (this) {
+      isClosed = true;
+      Set.copyOf(closeActions).forEach(this::runCloseActionNow);
+    }
+    endHandshake(); // This can start another connection, so it runs outside the monitor.
   }
 
   /** Returns for how long no byte has passed, or 0 while the node is working for the client. */

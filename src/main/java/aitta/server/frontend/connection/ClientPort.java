@@ -36,13 +36,17 @@ import org.apache.pekko.util.ByteString;
  * where admission control cannot see them.
  */
 public final class ClientPort {
-  /** The length of the operating system's queue of connections that are waiting to be accepted. */
-  private static final int BACKLOG = 1024;
+  /**
+   * The length of the operating system's queue of connections that are waiting to be accepted. In a
+   * longer queue, clients give up before their turn, and a node then sets up only dead connections.
+   * In a shorter one, a burst of clients needs many retries.
+   */
+  private static final int BACKLOG = 128;
 
   /**
    * The most connections that are set up at once, so that requests get the dispatcher in between.
    */
-  private static final int ACCEPT_BATCH = 128;
+  private static final int ACCEPT_BATCH = 16;
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 

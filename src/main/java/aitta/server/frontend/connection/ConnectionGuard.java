@@ -184,7 +184,7 @@ final class ConnectionGuard extends GraphStage<FlowShape<ByteString, ByteString>
       @Override
       public void onPush() {
         unsent = grab(fromProtocol);
-        client.onOutput();
+        client.firstOutput.complete(null);
         passOutput();
       }
 

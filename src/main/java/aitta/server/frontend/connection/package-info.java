@@ -9,15 +9,14 @@
  * </pre>
  *
  * <p>Parsed requests then pass through the node's {@link AdmissionQueue}, which also records when
- * they arrived. Their deadlines count from that time (guarantee 8, "no late writes"). While clients
- * give up and reconnect, the {@link SetupGate} makes new connections wait in that queue too.
+ * they arrived. Their deadlines count from that time (guarantee 8, "no late writes").
  *
  * <p>Invariants:
  *
  * <ul>
  *   <li>Nothing in this package parses a client's bytes, and connections share no protocol state.
- *   <li>Once a connection is set up, input that the guard has read reaches the protocol, however
- *       the client closes.
+ *   <li>Input that the guard has read reaches the protocol, however the client closes. Only a TLS
+ *       handshake whose client has closed is skipped, by the {@link HandshakeQueue}.
  *   <li>The read-ahead of each connection and the number of connections are bounded.
  * </ul>
  */

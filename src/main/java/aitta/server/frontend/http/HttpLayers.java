@@ -3,6 +3,7 @@ package aitta.server.frontend.http;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.ClientPort;
 import aitta.server.frontend.connection.ClientTls;
+import aitta.server.frontend.connection.HandshakeQueue;
 import aitta.server.frontend.http.bucket.AbortedStreamLog;
 import aitta.server.frontend.http.object.BatchHandlers;
 import aitta.server.frontend.http.settings.HttpServerSettings;
@@ -50,13 +51,15 @@ final class HttpLayers {
 
   /** Returns the protocol that passes each request of a connection to the handler. */
   ClientPort.Protocol around(RequestHandler handler) {
-    return client -> {
-      client.closeOnReset();
-      return Flow.of(HttpRequest.class)
-          .mapAsync(1, request -> handler.handle(request, client))
-          .join(http)
-          .join(encryption(client));
-    };
+    ClientPort.Protocol protocol =
+        client -> {
+          client.closeOnReset();
+          return Flow.of(HttpRequest.class)
+              .mapAsync(1, request -> handler.handle(request, client))
+              .join(http)
+              .join(encryption(client));
+        };
+    return engines == null ? protocol : new HandshakeQueue(protocol);
   }
 
   @SuppressWarnings("unchecked") // Safe, because SessionBytes is a subtype of SslTlsInbound.

@@ -3,7 +3,6 @@ package aitta.server.frontend.http;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.ClientPort;
-import aitta.server.frontend.connection.SetupGate;
 import aitta.server.frontend.http.bucket.OpenFeeds;
 import aitta.server.frontend.http.cluster.NodeHandlers;
 import aitta.server.frontend.http.limit.BodyMemory;
@@ -107,7 +106,7 @@ public final class HttpServer {
             system,
             new InetSocketAddress(settings.host(), settings.port()),
             limits(settings.maxConnections(), settings, admission),
-            admission.watching(new SetupGate(admission, layers.around(handlers.api()))))
+            layers.around(handlers.api()))
         .thenApply(
             port ->
                 new HttpServer(

@@ -118,7 +118,7 @@ final class RequestHandler {
           open.remove(routed);
           AdmissionQueue.Slot slot = call.slot();
           if (slot != null && response.status().intValue() < 429) {
-            slot.succeeded(client.isAbandoned());
+            slot.succeeded();
           }
           client.answered();
           call.releaseSlot();

@@ -254,7 +254,8 @@ record CommandRunner(
     if (call.session().isExpired()) {
       return drop(isRead);
     }
-    AdmissionQueue.Slot slot = admissionQueue.enter(timeout());
+    AdmissionQueue.Slot slot =
+        admissionQueue.enter(timeout(), call.session().client()::hasInputEnded);
     if (slot.isExpiredOnEntry()) {
       call.session().expire();
     }
@@ -264,7 +265,14 @@ record CommandRunner(
             return drop(isRead);
           }
           call.holdSlot(slot);
-          return Stages.start(work).whenComplete((done, failure) -> call.releaseSlot());
+          return Stages.start(work)
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure == null && !call.hasWaited()) {
+                      slot.succeeded();
+                    }
+                    call.releaseSlot();
+                  });
         });
   }
 

@@ -8,7 +8,7 @@ import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.ClientPort;
 import aitta.server.frontend.connection.ClientTls;
-import aitta.server.frontend.connection.SetupGate;
+import aitta.server.frontend.connection.HandshakeQueue;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
@@ -179,12 +179,11 @@ public final class RedisPorts {
     }
   }
 
-  /** A plain connection is cheap, and its commands run even after a close, so it never waits. */
   private static ClientPort.Protocol protocol(CommandRunner runner) {
     Supplier<SSLEngine> engines = runner.protection().tls();
     return engines == null
         ? client -> RedisConnection.flow(runner, client)
-        : new SetupGate(runner.admissionQueue(), client -> encrypted(runner, engines, client));
+        : new HandshakeQueue(client -> encrypted(runner, engines, client));
   }
 
   private static Flow<ByteString, ByteString, NotUsed> encrypted(

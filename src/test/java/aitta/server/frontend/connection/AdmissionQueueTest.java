@@ -161,35 +161,25 @@ class AdmissionQueueTest {
         .containsExactly(burst.get(0), burst.get(3));
   }
 
-  @Test
-  void servesTheNewestForAWhileAfterAClientHasGivenUp() {
-    Deque<AdmissionQueue.Slot> running = fill();
-    List<AdmissionQueue.Slot> burst = Stream.generate(() -> queue.enter(DAY)).limit(40).toList();
-    work(50);
-    queue.onAbandoned();
-    running.poll().leave();
-    for (int i = 1; i <= AdmissionQueue.OVERTAKES; i++) {
-      work(0);
-      assertThat(burst.get(0)).isNotDone();
-      assertThat(burst.get(40 - i)).isCompletedWithValue(true);
-      burst.get(40 - i).leave();
-    }
-    work(0);
-    assertThat(burst.get(0)).isCompletedWithValue(true);
-  }
-
   /**
    * Replaces each finished request with a new one, for a second in which the dispatcher is idle. Of
    * every ten requests, {@code late} succeed after their clients have given up.
    */
   private void finishForASecond(Deque<AdmissionQueue.Slot> slots, int late) {
-    for (int i = 0; i < 2000; i++) {
+    for (int i = 0; i < 4000; i++) {
       AdmissionQueue.Slot oldest = slots.remove();
-      oldest.succeeded(i % 10 < late);
+      oldest.succeeded();
       oldest.leave();
-      slots.add(queue.enter(DAY));
-      work(i % 2);
+      boolean isLate = i % 10 < late;
+      slots.add(queue.enter(DAY, () -> isLate));
+      work(i % 4 / 3);
     }
+  }
+
+  private void sweepAfter(Duration time) {
+    work(time.toMillis());
+    sweeps.remove().run();
+    work(0);
   }
 
   @Test
@@ -205,23 +195,61 @@ class AdmissionQueueTest {
   }
 
   @Test
+  void congestedQueueSoonRefusesAWaitingClientButNotOneThatHasClosed() {
+    finishForASecond(manyThatNeedNotWait(), 10);
+    AdmissionQueue.Slot waiting = queue.enter(DAY, () -> false);
+    AdmissionQueue.Slot closed = queue.enter(DAY, () -> true);
+    sweepAfter(AdmissionQueue.CONGESTED_WAIT);
+    assertThat(waiting).isNotDone();
+
+    sweepAfter(Duration.ofMillis(1));
+    assertThat(waiting).isCompletedWithValue(false);
+    assertThat(closed).isNotDone();
+  }
+
+  @Test
+  void congestedQueueKeepsItsOrderEvenAfterARequestHasExpired() {
+    Deque<AdmissionQueue.Slot> slots = manyThatNeedNotWait();
+    finishForASecond(slots, 10);
+    AdmissionQueue.Slot expired = queue.enter(Duration.ofMillis(10), () -> true);
+    sweepAfter(Duration.ofMillis(50));
+    assertThat(expired).isCompletedWithValue(false);
+    AdmissionQueue.Slot retry = queue.enter(DAY, () -> false);
+    while (!retry.isDone()) {
+      slots.remove().leave();
+      work(0);
+    }
+    assertThat(slots).isNotEmpty().allMatch(AdmissionQueueTest::runs);
+  }
+
+  @Test
   void requestsThatNeverFinishDoNotKeepTheWindowSmall() {
     finishForASecond(manyThatNeedNotWait(), 10);
     assertThat(queue.queued()).isPositive();
-    for (int i = 0; i < 80 && !sweeps.isEmpty(); i++) {
-      work(50);
-      sweeps.remove().run();
-      work(0);
-    }
+    sweepAfter(CongestionWindow.MEMORY);
     assertThat(queue.queued()).isZero();
   }
 
   @Test
-  void lateSuccessOnAQuietNodeDoesNotLimitALaterBurst() {
-    AdmissionQueue.Slot alone = queue.enter(DAY);
-    work(1000);
-    alone.succeeded(true);
-    alone.leave();
+  void patientBurstAfterAStormIsNotRefusedEarly() {
+    Deque<AdmissionQueue.Slot> storm = manyThatNeedNotWait();
+    finishForASecond(storm, 10);
+    storm.forEach(AdmissionQueue.Slot::leave);
+    sweepAfter(CongestionWindow.MEMORY);
+
+    List<AdmissionQueue.Slot> burst = Stream.generate(() -> queue.enter(DAY)).limit(5000).toList();
+    assertThat(queue.queued()).isPositive();
+    sweepAfter(Duration.ofSeconds(1));
+    assertThat(burst).noneMatch(slot -> slot.isDone() && !runs(slot));
+  }
+
+  @Test
+  void clientsThatSendAndCloseOnAQuietNodeDoNotLimitALaterBurst() {
+    for (int i = 0; i < 100; i++) {
+      AdmissionQueue.Slot alone = queue.enter(DAY, () -> true);
+      alone.succeeded();
+      alone.leave();
+    }
     assertThat(manyThatNeedNotWait()).allMatch(AdmissionQueueTest::runs);
   }
 

@@ -62,19 +62,6 @@ class ClientConnectionTest {
   }
 
   @Test
-  void onlyACloseBeforeTheResponseCountsAsGivingUp() {
-    ClientConnection impatient = new ClientConnection(ADDRESS, ADDRESS, limits);
-    impatient.begun();
-    impatient.onInputEnded();
-    assertThat(impatient.isAbandoned()).isTrue();
-
-    connection.begun();
-    connection.answered();
-    connection.onInputEnded();
-    assertThat(connection.isAbandoned()).isFalse();
-  }
-
-  @Test
   void headDoesNotTimeOutWhileTheNodeIsBehindWithItsInput() {
     connection.onInput(1);
     pass(HEAD);

@@ -279,7 +279,8 @@ public final class ApiCall {
    * @return a stage that completes with false if the request must be refused
    */
   public CompletionStage<Boolean> enter(AdmissionQueue queue, Duration defaultTimeout) {
-    return await(queue.enter(Query.timeoutIn(target.query(), defaultTimeout), client));
+    return await(
+        queue.enter(Query.timeoutIn(target.query(), defaultTimeout), client::hasInputEnded));
   }
 
   /** Acts like {@link #enter} for a request that has released its slot to wait for its body. */
