@@ -44,9 +44,6 @@ class RegionsIT {
    */
   private static final String SHORTER_TIMEOUT = "aitta.request.timeout = 30s";
 
-  /** At the default rate, the gossip of seven nodes takes much of a small machine's CPU time. */
-  private static final String SLOWER_GOSSIP = "pekko.cluster.gossip-interval = 1s";
-
   /** The size of the admission queue. It is small, so that a few clients could fill it. */
   private static final int SLOTS = 16;
 
@@ -65,7 +62,6 @@ class RegionsIT {
             "eu=3,us=3",
             SHORTER_TIMEOUT,
             LATE_FALLBACK,
-            SLOWER_GOSSIP,
             "aitta.http.max-requests-in-flight = " + SLOTS,
             "aitta.repair.interval = 10s",
             "aitta.tombstone { grace = 1s, settle-time = 1s }");
@@ -155,8 +151,7 @@ class RegionsIT {
   @Tag("endurance")
   void strongBucketsStayLinearizableWhenTheRegionOfTheLeadersIsLost() {
     regions =
-        new RegionalCluster(
-            "three-regions", "eu=3,us=3,ap=1", SHORTER_TIMEOUT, LATE_FALLBACK, SLOWER_GOSSIP);
+        new RegionalCluster("three-regions", "eu=3,us=3,ap=1", SHORTER_TIMEOUT, LATE_FALLBACK);
     regions.start(ROUND_TRIP);
     List<TestNode> lost = regions.nodesIn("eu");
     List<TestNode> left = regions.nodesIn("us", "ap");

@@ -240,6 +240,23 @@ final class WholeNodeScenarios {
     return story.plan(1);
   }
 
+  /**
+   * Returns a plan without clients. After {@code quietMillis}, each node has a fault in turn, and
+   * the cluster is then left alone until three times {@code quietMillis} have passed.
+   */
+  static Plan idle(int nodes, long quietMillis, Kind fault, long faultMillis) {
+    WholeNodeScenarios story = new WholeNodeScenarios(new SplittableRandom(1), nodes, 0);
+    story.startAll(100);
+    story.script.after(quietMillis);
+    for (int node = 0; node < nodes; node++) {
+      story.add(fault, node, faultMillis);
+      story.script.after(quietMillis / 2 / nodes);
+    }
+    story.script.after(quietMillis * 3 / 2);
+    story.add(Kind.JOIN, 0, 0); // The node runs already, so this only marks the end.
+    return story.plan(1);
+  }
+
   /** Plans are set through any node, also on both sides of a partition and just before a crash. */
   static Plan gossipedPlans(long seed, SplittableRandom random) {
     WholeNodeScenarios story = new WholeNodeScenarios(random, 4, 0);

@@ -134,6 +134,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     INSTANCE
   }
 
+  private enum Refresh implements Command {
+    INSTANCE
+  }
+
   private enum Tick implements Command {
     INSTANCE
   }
@@ -178,6 +182,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private boolean settled;
   private boolean ringExists;
   private boolean ended;
+  private boolean isRefreshDue;
   private Optional<ActorRef<Done>> goodbye = Optional.empty();
 
   /**
@@ -246,7 +251,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessageEquals(Tick.INSTANCE, this::onTick)
-        .onMessageEquals(MembersChanged.INSTANCE, this::refresh)
+        .onMessageEquals(MembersChanged.INSTANCE, this::refreshSoon)
+        .onMessageEquals(Refresh.INSTANCE, () -> isRefreshDue ? refresh() : this)
         .onMessage(RelayedChanged.class, this::onRelayedChanged)
         .onMessage(Probe.class, this::onProbe)
         .onMessage(StatusResponse.class, this::onStatusResponse)
@@ -389,7 +395,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   private Behavior<Command> onStatusResponse(StatusResponse response) {
     accept(response);
-    return refresh();
+    return refreshSoon();
   }
 
   private Behavior<Command> onPong(Pong pong) {
@@ -484,8 +490,21 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   // Views and readiness
 
+  /**
+   * Refreshes once after the messages that are already in the mailbox. One change in Pekko Cluster
+   * causes several events, and a slow node must not do more work because it has fallen behind.
+   */
+  private Behavior<Command> refreshSoon() {
+    if (!isRefreshDue) {
+      isRefreshDue = true;
+      getContext().getSelf().tell(Refresh.INSTANCE);
+    }
+    return this;
+  }
+
   /** Draws all conclusions from the current members, responses and ring. */
   private Behavior<Command> refresh() {
+    isRefreshDue = false;
     updateStatus();
     watch.refresh(probes.outsiders(own()));
     if (watch.isGone()) {
@@ -597,7 +616,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   private Behavior<Command> onRelayedChanged(RelayedChanged message) {
     knownPeers.setRelayed(message.nodes());
-    return refresh();
+    return refreshSoon();
   }
 
   private Behavior<Command> onRingIs(RingUpdated message) {

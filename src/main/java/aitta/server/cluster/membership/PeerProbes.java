@@ -65,7 +65,8 @@ final class PeerProbes {
    * replacement with an empty disk hears of this cluster before it creates another.
    *
    * @param live the members that need no probes
-   * @param isSearch whether to include all {@link #candidates}
+   * @param isSearch whether to include all {@link #candidates}, and to send silent peers this
+   *     node's status
    */
   void askAll(NodeStatus own, List<ObservedMember> live, boolean isSearch, long now) {
     Set<HostPort> targets = knownPeers.addresses(own.ringMembers()::contains);
@@ -85,7 +86,7 @@ final class PeerProbes {
     live.forEach(member -> targets.removeAll(List.of(member.at(), member.configuredAt())));
     accepted.forEach(peer -> targets.add(peer.at()));
     targets.remove(own.at());
-    targets.forEach(at -> ask(at, own, now));
+    targets.forEach(at -> ask(at, own, isSearch, now));
     calledBack.clear();
   }
 
@@ -93,27 +94,44 @@ final class PeerProbes {
   void callBack(HostPort at, long uid, NodeStatus own, long now) {
     Responder known = responders.get(at);
     if ((known == null || known.status.uid() != uid) && calledBack.add(at)) {
-      ask(at, own, now);
+      probe(at, own, now);
     }
   }
 
-  private void ask(HostPort at, NodeStatus own, long now) {
+  /**
+   * A peer that has fallen silent may only be slow, so it gets no more work than one that responds.
+   * If another process has taken its address, that process responds with its status and calls back.
+   */
+  private void ask(HostPort at, NodeStatus own, boolean isSearch, long now) {
     Responder known = responders.get(at);
-    if (known != null
-        && known.detector.isAvailable()
+    if (known == null && !isSearch && isPekkoMember(at, own)) {
+      ping(at, own, 0, 0, now); // No status has the version 0.
+    } else if (known != null
+        && (!isSearch || known.detector.isAvailable())
         && known.status.roles().knowsOutsiders()
         && own.sharesRingWith(known.status)) {
-      gossip.send(
-          at,
-          Membership.NAME,
-          new Membership.Ping(now, own.at(), own.uid(), known.status.uid(), known.version));
+      ping(at, own, known.status.uid(), known.version, now);
     } else {
-      NodeId expected = knownPeers.membersByAddress(own.ringMembers(), seeds).get(at);
-      gossip.send(
-          at,
-          Membership.NAME,
-          new Membership.Probe(now, own, expected == null ? "" : expected.value()));
+      probe(at, own, now);
     }
+  }
+
+  private static boolean isPekkoMember(HostPort at, NodeStatus own) {
+    return own.members().stream()
+        .anyMatch(member -> member.at().equals(at) && member.roles().knowsOutsiders());
+  }
+
+  private void ping(HostPort at, NodeStatus own, long knownUid, long knownVersion, long now) {
+    gossip.send(
+        at, Membership.NAME, new Membership.Ping(now, own.at(), own.uid(), knownUid, knownVersion));
+  }
+
+  private void probe(HostPort at, NodeStatus own, long now) {
+    NodeId expected = knownPeers.membersByAddress(own.ringMembers(), seeds).get(at);
+    gossip.send(
+        at,
+        Membership.NAME,
+        new Membership.Probe(now, own, expected == null ? "" : expected.value()));
   }
 
   /** Records a response. Returns false if the response to a later probe has overtaken it. */

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.membership.MembershipSamples.StatusBuilder;
 import aitta.server.cluster.membership.directory.KnownPeer;
+import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
 import java.util.List;
@@ -20,6 +21,9 @@ import org.junit.jupiter.api.Test;
 class PeerProbesTest {
   private final FakeGossip gossip = new FakeGossip();
   private final NodeStatus own = node(1).serving().build();
+  private final ObservedMember suspected =
+      new ObservedMember(current(2, 1), at(2), 2, MemberStage.UP, 2, false);
+  private final NodeStatus member = node(1).serving().joined(up(1), suspected).build();
   private final PeerProbes probes =
       new PeerProbes(
           gossip, List.of(), new PeerDirectory(id(1), List.of(KnownPeer.of(current(2, 1), at(2)))));
@@ -29,8 +33,12 @@ class PeerProbesTest {
   }
 
   private List<String> round(ObservedMember... live) {
+    return round(own, false, live);
+  }
+
+  private List<String> round(NodeStatus from, boolean isSearch, ObservedMember... live) {
     gossip.sent.clear();
-    probes.askAll(own, List.of(live), false, 0);
+    probes.askAll(from, List.of(live), isSearch, 0);
     return gossip.sent.stream()
         .map(sent -> sent.message().getClass().getSimpleName() + " " + sent.to().port())
         .toList();
@@ -43,9 +51,22 @@ class PeerProbesTest {
     assertThat(round()).containsExactly("Ping 7602");
     assertThat(probes.outsiders(own)).singleElement().matches(ObservedMember::reachable);
     gossip.millis = 3000;
-    assertThat(round()).containsExactly("Probe 7602");
+    assertThat(round()).containsExactly("Ping 7602");
+    assertThat(round(own, true)).containsExactly("Probe 7602");
     assertThat(probes.outsiders(own)).singleElement().matches(one -> !one.reachable());
     assertThat(round(up(2))).isEmpty();
+  }
+
+  @Test
+  void suspectedMemberGetsThisNodesStatusOnlyInASearch() {
+    assertThat(round(member, false)).containsExactly("Ping 7602");
+    assertThat(round(member, true)).containsExactly("Probe 7602");
+  }
+
+  @Test
+  void processOfAnotherRingAtAMembersAddressGetsThisNodesStatus() {
+    respond(node(2).inRing("other", 2).serving(), 0, 1);
+    assertThat(round(member, false)).containsExactly("Probe 7602");
   }
 
   @Test
