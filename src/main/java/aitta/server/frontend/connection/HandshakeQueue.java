@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * ends, and then start another. No request is reordered, because none precedes the handshake.
  */
 public final class HandshakeQueue implements ClientPort.Protocol {
-  /** A handshake starts without a permit after this time, so that newer ones cannot starve it. */
+  /**
+   * A connection starts without a permit after waiting this long for one, so that newer ones cannot
+   * starve it. So does a silent connection, so that the timeouts of its protocol apply.
+   */
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /** A client that does not complete its first message loses its permit after this time. */
@@ -54,7 +57,11 @@ public final class HandshakeQueue implements ClientPort.Protocol {
     return Flow.completionStageFlow(
         client
             .firstInput
-            .thenCompose(any -> awaitPermit(client))
+            .thenApply(any -> true)
+            .completeOnTimeout(false, maxWait.toNanos(), TimeUnit.NANOSECONDS)
+            .thenCompose(
+                hasInput ->
+                    hasInput ? awaitPermit(client) : CompletableFuture.completedFuture(null))
             .thenApply(any -> client.isOpen() ? start(client) : CLOSED));
   }
 
@@ -62,7 +69,7 @@ public final class HandshakeQueue implements ClientPort.Protocol {
     return encrypted.apply(client).mapMaterializedValue(any -> NotUsed.getInstance());
   }
 
-  private CompletableFuture<?> awaitPermit(ClientConnection client) {
+  private CompletableFuture<Void> awaitPermit(ClientConnection client) {
     CompletableFuture<Boolean> permit = new CompletableFuture<>();
     client.begun(); // A full port must not close the connection as idle.
     client.firstOutput.thenRun(() -> permit.complete(false));

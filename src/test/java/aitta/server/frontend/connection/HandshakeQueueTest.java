@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a queue with one permit on real sockets, with an echo server in place of TLS. */
 class HandshakeQueueTest {
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final Duration MOMENT = Duration.ofMillis(1);
+  private static final Duration MOMENT = Duration.ofMillis(200);
 
   /** The server does not respond to this byte, as if the client's first message were incomplete. */
   private static final int INCOMPLETE = 0;
@@ -108,6 +108,13 @@ class HandshakeQueueTest {
     connect();
     expectHandshake();
     expectHandshake();
+  }
+
+  @Test
+  void silentConnectionReachesItsProtocolAfterTheWait() throws IOException {
+    bind(MOMENT, HOUR);
+    Socket silent = connect();
+    await().until(() -> startedPorts.contains(silent.getLocalPort()));
   }
 
   @Test
