@@ -165,8 +165,8 @@ enum Workload {
   REDIS_WRITE(Access.REDIS, 0, 1, 64, 0),
   READ_64K(Access.EVENTUAL, 100, 64, 16, 0),
   WRITE_64K(Access.EVENTUAL, 0, 64, 16, 0),
-  READ_512K(Access.EVENTUAL, 100, 512, 8, 0),
-  WRITE_512K(Access.EVENTUAL, 0, 512, 8, 0);
+  READ_512K(Access.EVENTUAL, 100, 512, 16, 0),
+  WRITE_512K(Access.EVENTUAL, 0, 512, 16, 0);
 
   final Access access;
   final int readPercent;
@@ -609,7 +609,8 @@ class Aitta extends Store {
           List.of(program, "node"),
           Map.of("AITTA_NODE_ID", "n" + n, "AITTA_DATA_DIR", folder.resolve("n" + n).toString(), "AITTA_SEEDS", seeds,
               "AITTA_HTTP_PORT", "" + (httpPort + n), "AITTA_PORT", "" + (httpPort + 1000 + n),
-              "AITTA_REDIS_PORT", "" + (httpPort + 2000 + n), "JAVA_OPTS", "-Xms512m -Xmx512m"));
+              "AITTA_REDIS_PORT", "" + (httpPort + 2000 + n),
+              "JAVA_OPTS", System.getenv().getOrDefault("NODE_OPTS", "-Xms512m -Xmx512m")));
     }
     for (int n = 0; n < Benchmark.NODES; n++) {
       awaitPort("127.0.0.1", httpPort + n);

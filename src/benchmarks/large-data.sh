@@ -13,7 +13,8 @@
 #   expiry            500 MB are written to an eventual bucket, and expire.
 #   repair            A node has missed 1 % of a million keys of 1 KiB, and no hints are left.
 #   soak              Nodes with 10 GB each serve a mixed load for MINUTES (default 60), through a continuous backup, a
-#                     rolling restart, a replaced disk and a new node. Every acknowledged write is verified.
+#                     rolling restart, kills, a replaced disk, a join and a leave. Every acknowledged write is verified,
+#                     and again after a restore into a new cluster.
 #
 # These environment variables change a case. Variables that begin with AITTA_ reach the nodes.
 #
@@ -22,6 +23,7 @@
 #   STRONG            if set, refill, delete and expiry use a strong bucket
 #   BATCHES           if set, refill loads its keys in batches, which is faster than one request per key
 #   LINK_MBITS        the speed of the link to the third node while it recovers
+#   KEEP_DATA         if set, the data and the backups are not deleted at the end
 #   NODE_OPTS         the nodes' JVM options (default -Xmx512m)
 #   NODE_CONFIG       further settings, in the syntax of a configuration file
 #
@@ -30,5 +32,5 @@
 # target/large-data/CASE, and their data is deleted.
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-[ $# = 3 ] || [ $# = 4 ] || { sed -n '2,30s/^# \?//p' "$0" >&2; exit 2; }
+[ $# = 3 ] || [ $# = 4 ] || { sed -n '2,32s/^# \?//p' "$0" >&2; exit 2; }
 exec "$here/launch.sh" LargeData "$2" "$@"

@@ -11,13 +11,15 @@
 #   SECONDS          the duration of one measurement
 #   WARM_UP_SECONDS  how long a store on a JVM runs each workload before the first round
 #
-# The first line of progress for each store, "fill", shows the first writes of its cold cluster.
+# The first line of progress for each store, "fill", shows the first writes of its cold cluster. NODE_OPTS
+# replaces the JVM options of Aitta's nodes, which are -Xms512m -Xmx512m. Aitta runs on the JDK that built it, unless
+# JAVA_HOME is set. Cassandra runs on the java in the PATH, which must be version 17.
 #
 # The script needs Linux, target/aitta, and the programs etcd and redis-server if those stores are listed. It downloads
 # Cassandra and the client libraries once. The stores keep their data and logs in target/benchmarks.
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-[ $# = 5 ] || { sed -n '2,17s/^# \?//p' "$0" >&2; exit 2; }
+[ $# = 5 ] || { sed -n '2,19s/^# \?//p' "$0" >&2; exit 2; }
 cd "$here/../.."
 lib=target/benchmarks/lib
 for part in clients cassandra; do

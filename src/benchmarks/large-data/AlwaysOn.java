@@ -109,9 +109,7 @@ final class AlwaysOn {
       }
       case "join" -> start(cluster.add());
       case "leave" -> {
-        Http.json("POST", memberUrl(newest) + "/leave", "").successful();
-        Cluster.require(newest.name + " to leave", WAIT_SECONDS, () -> !newest.isRunning());
-        cluster.nodes.remove(newest);
+        cluster.retire(newest, WAIT_SECONDS);
         timeline.mark(newest.name + " has exited");
       }
       case "freeze" -> {
@@ -143,7 +141,7 @@ final class AlwaysOn {
   /** Follows the documented procedure, in which only ok-to-stop waits for the node that restarted before. */
   private void restart(Node node) throws Exception {
     Cluster.require("permission to stop " + node.name, WAIT_SECONDS, () -> {
-      String url = memberUrl(node) + "/ok-to-stop";
+      String url = node.url + "/v1/cluster/nodes/" + node.name + "/ok-to-stop";
       var reserved = Http.json("POST", url, "");
       // Release 2.0.0 can only check.
       return (reserved.status() == 405 ? Http.get(url) : reserved).text().contains("\"ok\":true");
@@ -151,10 +149,6 @@ final class AlwaysOn {
     timeline.mark(node.name + " gets SIGTERM");
     node.stop();
     start(node);
-  }
-
-  private static String memberUrl(Node node) {
-    return node.url + "/v1/cluster/nodes/" + node.name;
   }
 
   private void start(Node node) throws IOException {

@@ -30,6 +30,10 @@ final class Cluster {
     Files.createDirectories(DATA);
     Files.writeString(CONFIG, String.join("\n", settings) + "\n" + System.getenv().getOrDefault("NODE_CONFIG", ""));
     Runtime.getRuntime().addShutdownHook(new Thread(this::destroy));
+    form();
+  }
+
+  private void form() throws Exception {
     for (int i = 0; i < 3; i++) {
       add().start();
     }
@@ -42,7 +46,9 @@ final class Cluster {
   private void destroy() {
     ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     nodes.forEach(Node::kill);
-    delete(DATA);
+    if (System.getenv("KEEP_DATA") == null) {
+      delete(DATA);
+    }
   }
 
   /** Adds a node, which is not started yet. */
@@ -50,6 +56,24 @@ final class Cluster {
     Node node = new Node(program, ++added);
     nodes.add(node);
     return node;
+  }
+
+  /** Lets a node hand over its ranges, waits until it has exited, and deletes its data. */
+  void retire(Node node, double seconds) throws Exception {
+    Http.json("POST", node.url + "/v1/cluster/nodes/" + node.name + "/leave", "").successful();
+    require(node.name + " to leave", seconds, () -> !node.isRunning());
+    nodes.remove(node);
+    node.loseDisk();
+  }
+
+  /** Destroys all nodes with their data, restores a backup into three new ones, and returns the command's output. */
+  String rebuildFrom(String backup) throws Exception {
+    nodes.forEach(Node::kill);
+    nodes.forEach(Node::loseDisk);
+    nodes.clear();
+    added = 0;
+    form();
+    return run(program, "restore", BACKUPS.resolve(backup).toString(), "--url", first().url);
   }
 
   Node first() {

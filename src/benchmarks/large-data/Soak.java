@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.DoubleAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Runs a steady load through the routine operations of a cluster, and verifies every acknowledged write.
+ * Runs a steady load through the routine operations of a cluster, and verifies every acknowledged write. It
+ * then destroys the cluster, restores the backup, and verifies the writes again.
  *
  * <p>Each key belongs to one worker, which repeats a write until it is acknowledged. The expected state of a key
  * therefore follows from its number of writes, and the program stores no values.
@@ -109,19 +110,31 @@ final class Soak {
         serve(worker);
       }
     });
-    enter("verifying");
-    // The owners come first, because reads would repair them.
-    int incomplete = incompleteSamples();
-    forEachKey(this::verify);
-    report();
+    double lastWrite = now();
+    int incomplete = verifyAll();
+    // The metric is rounded down to whole seconds.
+    Cluster.require("a backup of the last write", WAIT_SECONDS, () -> isBackedUpWithin(now() - lastWrite - 2));
+    enter("restoring");
+    LargeData.print("%s", cluster.rebuildFrom("soak"));
+    incomplete += verifyAll();
     LargeData.print("soak: %d keys, %d acknowledged writes, %d verified reads, %d WRONG, %d samples INCOMPLETE",
         versions.length, writes.sum(), reads.sum(), wrong.sum(), incomplete);
     return wrong.sum() == 0 && incomplete == 0 && !hasOperationFailed;
   }
 
+  /** Reads every key, and returns the number of incomplete samples. */
+  private int verifyAll() throws Exception {
+    enter("verifying");
+    // The owners come first, because reads would repair them.
+    int incomplete = incompleteSamples();
+    forEachKey(this::verify);
+    report();
+    return incomplete;
+  }
+
   // The operator
 
-  /** Starts the operations in the first 40 % of the time, so that the rest shows whether the nodes stay level. */
+  /** Starts the operations in the first 60 % of the time, so that the rest shows whether the nodes stay level. */
   private void operate() throws Exception {
     loadedAt = now();
     enter("backup");
@@ -130,7 +143,7 @@ final class Soak {
     Cluster.require("the backup to start", secondsLeft(),
         () -> Http.json("POST", cluster.first().url + "/v1/cluster/backup", schedule).status() / 100 == 2);
     // A restart would discard an unfinished full backup, but the other operations need their time too.
-    boolean isSaved = Cluster.await(0.2 * seconds, this::isBackedUp);
+    boolean isSaved = Cluster.await(0.2 * seconds, () -> isBackedUpWithin(ttlSeconds));
     LargeData.print("%6.0f s  the full backup %s", now(), isSaved ? "is complete" : "is still running");
 
     steadyUntil(0.1);
@@ -140,6 +153,10 @@ final class Soak {
       startAndAwaitHealth(node);
     }
 
+    steadyUntil(0.15);
+    crash(List.of(cluster.first()));
+    crash(cluster.nodes);
+
     steadyUntil(0.2);
     enter("replace disk");
     cluster.third().loseDisk();
@@ -148,19 +165,36 @@ final class Soak {
     steadyUntil(0.4);
     enter("new node");
     Node added = cluster.add();
-    startAndAwaitHealth(added);
+    added.start();
+    Cluster.require("the new node's first ranges", secondsLeft(), () -> added.metric("aitta_ring_ranges_owned") > 0);
+    crash(List.of(cluster.third()));
     // The cluster also looks healthy between two transfers, so wait until the new node has about its share.
     Cluster.require("the new node's share", secondsLeft(),
         () -> added.metric("aitta_ring_ranges_owned") >= 0.9 * cluster.first().metric("aitta_ring_ranges_owned")
             && cluster.isHealthy());
 
+    steadyUntil(0.6);
+    enter("leave");
+    cluster.retire(cluster.nodes.get(1), secondsLeft());
+
     steadyUntil(1);
-    Cluster.require("a recent backup on every node", secondsLeft(), this::isBackedUp);
+    Cluster.require("a recent backup on every node", secondsLeft(), () -> isBackedUpWithin(ttlSeconds));
   }
 
   /** All operations share one deadline, which bounds the length of the soak. */
   private double secondsLeft() {
     return Math.max(1, loadedAt + seconds + WAIT_SECONDS - now());
+  }
+
+  /** Kills the nodes, and starts them again once they have missed some writes. */
+  private void crash(List<Node> nodes) throws Exception {
+    enter("kill " + String.join(",", nodes.stream().map(node -> node.name).toList()));
+    nodes.forEach(Node::kill);
+    Thread.sleep((long) (1000 * seconds / 120));
+    for (Node node : nodes) {
+      node.start();
+    }
+    Cluster.require("a healthy cluster after a crash", secondsLeft(), cluster::isHealthy);
   }
 
   private void startAndAwaitHealth(Node node) throws Exception {
@@ -169,9 +203,9 @@ final class Soak {
     Cluster.require("a healthy cluster after the start of " + node.name, secondsLeft(), cluster::isHealthy);
   }
 
-  private boolean isBackedUp() throws IOException {
+  private boolean isBackedUpWithin(double ageSeconds) throws IOException {
     for (Node node : cluster.nodes) {
-      if (node.metric("aitta_backup_age_seconds") > ttlSeconds) {
+      if (node.metric("aitta_backup_age_seconds") > ageSeconds) {
         return false;
       }
     }
@@ -264,16 +298,13 @@ final class Soak {
     Http send(String url) throws IOException;
   }
 
-  /** Sends a request to random running nodes, until one neither refuses nor fails it. */
+  /** Sends a request to random nodes, until one neither refuses nor fails it. */
   private Http request(int key, String query, Request request) throws Exception {
     long began = System.nanoTime();
     String failure = "";
     while (Cluster.secondsSince(began) < MAX_UNAVAILABLE_SECONDS) {
-      List<Node> running = cluster.nodes.stream().filter(Node::isRunning).toList();
-      if (running.isEmpty()) {
-        throw new IllegalStateException("all nodes have exited; see their logs in " + Cluster.WORK);
-      }
-      Node node = running.get(ThreadLocalRandom.current().nextInt(running.size()));
+      List<Node> nodes = List.copyOf(cluster.nodes);
+      Node node = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
       try {
         Http response = request.send(node.url + "/v1/buckets/" + bucket(key) + "/keys/" + Cluster.key(key) + query);
         if (response.status() < 400 || response.status() == 404) {
