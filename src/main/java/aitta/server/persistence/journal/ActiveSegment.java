@@ -89,13 +89,7 @@ final class ActiveSegment {
     }
     segments.grow(writer().generation(), writer().position());
     group.publish(writer().generation(), segments);
-    if (isHalfFull()) {
-      spares.prepare(2);
-    }
-  }
-
-  private boolean isHalfFull() {
-    return writer().freeBytes() < writer().capacity() / 2;
+    spares.replaceReserve();
   }
 
   private void force() throws IOException {
@@ -150,14 +144,8 @@ final class ActiveSegment {
    *
    * @throws JournalException if the new segment cannot be created
    */
-  void rollOver(boolean forDeletion) {
-    // A short segment can fill up before its successor is preallocated. The writer then borrows the
-    // reserved file instead of waiting.
-    boolean borrows = isShort() && spares.canReplaceReserve();
-    rollOver(forDeletion || borrows ? SegmentOpener.Source.ANY_SPARE : SegmentOpener.Source.SPARE);
-    if (borrows) {
-      spares.prepare(1);
-    }
+  void rollOver(boolean mayUseReserve) {
+    rollOver(mayUseReserve ? SegmentOpener.Source.ANY_SPARE : SegmentOpener.Source.SPARE);
   }
 
   /**
@@ -169,8 +157,7 @@ final class ActiveSegment {
    */
   void shrink() throws IOException {
     try {
-      // In a half-full segment, the next write would preallocate the deleted spare file again.
-      if (!isShort() || isHalfFull()) {
+      if (!isShort()) {
         rollOver(SegmentOpener.Source.SHORT_FILE);
         dropEmpty();
       }
@@ -188,8 +175,9 @@ final class ActiveSegment {
       throw failure;
     }
     List<Long> droppable = segments.droppable();
+    List<Segments.Extent> old = segments.extents();
     List<Segments.Extent> inUse =
-        segments.extents().stream().filter(each -> !droppable.contains(each.generation())).toList();
+        old.stream().filter(each -> !droppable.contains(each.generation())).toList();
     try {
       // A dropped segment replaces the reserved file.
       boolean refills = source == SegmentOpener.Source.SPARE && !droppable.isEmpty();
@@ -206,8 +194,8 @@ final class ActiveSegment {
     }
     failure = null;
     segments.drop(droppable);
+    trimNewest(old);
     spares.recycle(droppable);
-    trimNewest(inUse);
   }
 
   private JournalException failed(JournalException cause) {
@@ -236,7 +224,7 @@ final class ActiveSegment {
 
   /**
    * Frees the unused space of the previous segment, if a failure or a shutdown closed that segment
-   * before it was full.
+   * before it was full. This also keeps a sparse file from being recycled as the reserve.
    */
   private void trimNewest(List<Segments.Extent> old) {
     if (!old.isEmpty()) {

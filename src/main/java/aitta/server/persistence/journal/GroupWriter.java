@@ -230,7 +230,7 @@ final class GroupWriter implements Runnable {
     active.abandon(why);
     group.discard();
     try {
-      active.rollOver(false);
+      active.rollOver(true); // A sparse segment fails as soon as the disk is full.
     } catch (JournalException again) {
       log.warn(
           "Cannot record where the failed journal segment ends; failed writes may reappear"

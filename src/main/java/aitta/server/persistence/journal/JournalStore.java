@@ -58,7 +58,7 @@ final class JournalStore implements AutoCloseable {
         new SubmissionQueue(settings.dir(), settings.maxQueuedWrites(), settings.maxQueuedBytes());
     spares.open();
     spares.recycle(recovered.leftovers());
-    spares.prepare(1);
+    spares.replaceReserve();
     SegmentOpener opener =
         new SegmentOpener(
             files, disk, settings, recovered.index(), spares, recovered.nextGeneration());

@@ -70,7 +70,7 @@ final class SegmentOpener {
   }
 
   /**
-   * Writes the header and the initial records of the next segment to a preallocated file.
+   * Writes the header and the initial records of the next segment to its file.
    *
    * @param alive the older segments that are still in use
    * @throws JournalException if the disk is full or the initial records are too large

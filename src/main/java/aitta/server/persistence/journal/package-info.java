@@ -1,5 +1,5 @@
 /**
- * The node's event journal: a Pekko Persistence plugin that writes to preallocated segment files.
+ * The node's event journal: a Pekko Persistence plugin that writes to recycled segment files.
  * Dynamo trades durability for an in-memory write buffer (SOSP 2007, section 6.1). Aitta
  * acknowledges a write only after w nodes have it on disk, so the journal determines the cost of a
  * write.

@@ -574,9 +574,9 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   /**
-   * Writes a journalled batch to the table. The journal preallocates its space but the table does
-   * not, so this write can fail on a full disk. It is then retried, and the replica keeps serving
-   * reads meanwhile.
+   * Writes a journalled batch to the table. The journal reserves space but the table does not, so
+   * this write can fail on a full disk. It is then retried, and the replica keeps serving reads
+   * meanwhile.
    */
   private void onPersisted(EventBatch batch) {
     try {

@@ -3,7 +3,7 @@ package aitta.server.support.config;
 /**
  * Size limits for the event journal's files.
  *
- * @param segmentBytes the size of one preallocated segment file
+ * @param segmentBytes the size of one segment file
  * @param spareSegments the number of empty segment files kept for reuse, in addition to the one
  *     reserved for recovering from a full disk
  * @param maxBytes the total size of segments in use, above which the state is flushed so that the

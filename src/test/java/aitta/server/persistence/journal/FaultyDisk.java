@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A disk on which tests can inject failures, lack of space and stalled fsyncs. An fsync does not
@@ -15,6 +16,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class FaultyDisk implements Disk {
   private final Disk disk = new FileDisk();
   final AtomicInteger forces = new AtomicInteger();
+  final AtomicLong writtenBytes = new AtomicLong();
+  // Writes through the handles that are open fail once this is incremented.
+  final AtomicInteger outages = new AtomicInteger();
   volatile IOException writeFailure;
   volatile IOException forceFailure;
   volatile IOException directoryFailure;
@@ -78,6 +82,7 @@ final class FaultyDisk implements Disk {
 
   private final class FaultyHandle implements Handle {
     private final Handle file;
+    private final int outagesAtOpen = outages.get();
 
     FaultyHandle(Handle file) {
       this.file = file;
@@ -95,6 +100,10 @@ final class FaultyDisk implements Disk {
       if (writeFailure != null) {
         throw writeFailure;
       }
+      if (outages.get() > outagesAtOpen) {
+        throw new IOException("No space left on device");
+      }
+      writtenBytes.addAndGet(from.remaining());
       file.write(from, at);
     }
 

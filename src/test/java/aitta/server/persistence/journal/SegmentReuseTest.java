@@ -167,15 +167,45 @@ class SegmentReuseTest {
   }
 
   @Test
-  void nextSegmentUsesPreallocatedFile() {
+  void nextSegmentUsesRecycledFile() {
     FaultyDisk disk = new FaultyDisk();
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.awaitSpare();
-      long last = fill(journal, "a", 1, 1);
+      long last = fill(journal, "a", 1, 2);
+      journal.delete("a", last);
       await().until(() -> journal.store.statistics().spares() == 2);
       disk.usableBytes = 0; // No new file can be created from now on.
       fill(journal, "a", last + 1, 1);
       assertThat(journal.store.statistics().segments()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void growingJournalWritesEachByteOnce() {
+    FaultyDisk disk = new FaultyDisk();
+    try (OpenJournal journal = OpenJournal.in(dir, disk)) {
+      journal.awaitSpare();
+      disk.writtenBytes.set(0);
+      fill(journal, "a", 1, 10);
+    }
+    assertThat(disk.writtenBytes).hasValueLessThan(11L * OpenJournal.SEGMENT_BYTES);
+  }
+
+  @Test
+  void journalContinuesInTheReservedFileWhenASparseSegmentCannotGrow() {
+    FaultyDisk disk = new FaultyDisk();
+    try (OpenJournal journal = OpenJournal.in(dir, disk)) {
+      journal.awaitSpare();
+      journal.write("a", 1, "one");
+      disk.usableBytes = 0;
+      disk.outages.incrementAndGet();
+      // This write fails, unless the idle writer has already run into the error.
+      journal.writeLater(OpenJournal.events("b", 1, 1, TEXT)).exceptionally(e -> null).join();
+      journal.write("a", 2, "two");
+    }
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      assertThat(journal.store.damages()).isEmpty();
+      assertThat(journal.replay("a")).containsExactly("1=one", "2=two");
     }
   }
 

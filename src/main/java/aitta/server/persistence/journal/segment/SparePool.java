@@ -15,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A pool of preallocated files for future segments. Their blocks are already allocated, which makes
- * each fsync a third faster.
+ * A pool of files for future segments. Old segments are recycled, because an fsync is faster if the
+ * file's blocks are already allocated. While the pool is empty, new segments are sparse files:
+ * filling them with zeros first would double the journal's disk writes.
  *
- * <p>One spare file is reserved for deletion records, so that the journal can free space even on a
- * full disk.
+ * <p>One file is preallocated and reserved, so that the journal can record deletions and the end of
+ * a failed segment even on a full disk.
  *
  * <p>A background thread creates, renames and deletes the files, so that the writer seldom waits.
  */
@@ -85,7 +86,7 @@ public final class SparePool implements AutoCloseable {
   }
 
   /**
-   * Removes a file from the pool for the next segment, or creates one if none is available. The
+   * Removes a file from the pool for the next segment, or names a new one if none is available. The
    * caller renames the file.
    *
    * @param lastResort whether the spare file reserved for deletions may be taken
@@ -97,16 +98,14 @@ public final class SparePool implements AutoCloseable {
         return spares.remove();
       }
     }
-    return create(segmentBytes);
+    return newFileName(segmentBytes);
   }
 
-  /** Returns whether the disk clearly has room for another reserved file. */
-  public boolean canReplaceReserve() {
-    try {
-      return disk.usableBytes(files.dir()) >= 2L * segmentBytes;
-    } catch (IOException e) {
-      return false;
+  private Path newFileName(int bytes) throws IOException {
+    if (disk.usableBytes(files.dir()) < bytes) {
+      throw JournalException.noRoom(files.dir(), bytes, null);
     }
+    return files.preparing(newNumber());
   }
 
   /** Reduces the pool to the file reserved for deletions, or replaces that, in the background. */
@@ -117,28 +116,27 @@ public final class SparePool implements AutoCloseable {
             deleteQuietly(spare);
           }
         });
-    prepare(1);
+    replaceReserve();
   }
 
   private synchronized @Nullable Path takeSurplus() {
     return spares.size() > 1 ? spares.remove() : null;
   }
 
-  /** Preallocates files in the background until the pool has {@code wanted} of them. */
-  public void prepare(int wanted) {
-    int target = Math.min(wanted, maxSpares);
+  /** Preallocates the reserved file in the background, if the pool is empty. */
+  public void replaceReserve() {
     synchronized (this) {
-      if (preparing || spares.size() >= target || System.nanoTime() - notBefore < 0) {
+      if (preparing || !spares.isEmpty() || System.nanoTime() - notBefore < 0) {
         return;
       }
       preparing = true;
     }
-    executor.execute(() -> prepareNow(target));
+    executor.execute(this::replaceReserveNow);
   }
 
-  private void prepareNow(int target) {
+  private void replaceReserveNow() {
     try {
-      while (count() < target) {
+      if (count() == 0) { // An earlier task may have recycled a segment.
         Path made = create(segmentBytes);
         Path spare = newSpareName();
         disk.rename(made, spare);
@@ -215,10 +213,7 @@ public final class SparePool implements AutoCloseable {
    * @throws JournalException if the disk has no space for the file
    */
   public Path create(int bytes) throws IOException {
-    if (disk.usableBytes(files.dir()) < bytes) {
-      throw JournalException.noRoom(files.dir(), bytes, null);
-    }
-    Path path = files.preparing(newNumber());
+    Path path = newFileName(bytes);
     try (Disk.Handle file = disk.write(path)) {
       ByteBuffer zeros = ByteBuffer.allocate(Math.min(CHUNK_BYTES, bytes));
       for (int at = 0; at < bytes; at += zeros.capacity()) {
