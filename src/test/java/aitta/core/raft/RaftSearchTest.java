@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks Raft's safety properties in small clusters, with bounded model checking and random walks.
- * Each search must be complete within its bounds, which {@code contributing.md} lists. In most of
- * them, A leads term 1 and has committed entry 1.
+ * Each search must be complete within its bounds. In most of them, A leads term 1 and has committed
+ * entry 1.
  */
 @Tag("extended")
 class RaftSearchTest {
