@@ -92,7 +92,9 @@ enum Option {
   /** Pekko Cluster admits no node, so all nodes remain outsiders to each other. */
   NO_ADMISSION,
   /** All seeds may lose their disks, which the guarantee of explicit membership does not cover. */
-  ALL_SEEDS_LOST;
+  ALL_SEEDS_LOST,
+  /** Whole nodes that are cut off receive nothing, but their own messages still arrive. */
+  ONE_WAY_CUTS;
 
   /** Returns the options that the lowest bits of a seed select. */
   static Set<Option> selectedBy(long seed) {

@@ -211,7 +211,7 @@ final class WholeNodeRun {
     for (WholeNode inside : group) {
       for (WholeNode outside : nodes) {
         if (!group.contains(outside)) {
-          network.set(inside.id, outside.id, isCut);
+          network.set(inside.id, outside.id, isCut && !plan.has(Option.ONE_WAY_CUTS));
           network.set(outside.id, inside.id, isCut);
         }
       }

@@ -181,6 +181,19 @@ final class WholeNodeScenarios {
     return story.plan(seed);
   }
 
+  /** Both seeds lose their disks. They hear the third node, which does not hear them. */
+  static Plan seedsReplacedBehindOneWayLinks(long downMillis) {
+    WholeNodeScenarios story = new WholeNodeScenarios(new SplittableRandom(1), 2, 1);
+    story.startAll(100);
+    story.script.after(12_000);
+    story.add(Kind.ISOLATE, 2, 25_000);
+    story.add(Kind.LOSE_DISK, 0, downMillis);
+    story.add(Kind.LOSE_DISK, 1, downMillis);
+    story.script.after(25_000);
+    story.add(Kind.JOIN, 0, 0); // The node runs already, so this only marks the end.
+    return story.plan(1).with(Option.ALL_SEEDS_LOST).with(Option.ONE_WAY_CUTS);
+  }
+
   static Plan secondCluster(long seed, SplittableRandom random) {
     WholeNodeScenarios story = new WholeNodeScenarios(random, 2 + random.nextInt(2), 1);
     story.startAll(500);

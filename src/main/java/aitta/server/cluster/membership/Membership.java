@@ -29,6 +29,7 @@ import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -165,6 +166,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private final long startedAtMillis;
   private final Set<String> loggedProblems = new HashSet<>();
 
+  // The peers that pinged this node before it had a ring, and whether their status has arrived.
+  private final Map<HostPort, Boolean> pingers = new HashMap<>();
   private Optional<RingState> state;
   private List<byte[]> secrets;
   private @Nullable NodeStatus own;
@@ -349,6 +352,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (!message.missing().isEmpty() || from.ringMembers().contains(self.node())) {
       noteRing(from);
     }
+    pingers.replace(from.at(), true);
     respond(from.at(), new StatusResponse(message.nonce(), own(), ownVersion, digests()));
     String mismatch = Refusals.mismatch(from, own());
     if (mismatch.isEmpty()) {
@@ -360,6 +364,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private Behavior<Command> onPing(Ping ping) {
+    if (!own().hasRing()) {
+      pingers.putIfAbsent(ping.at(), false);
+    }
     respond(
         ping.at(),
         ping.knownUid() == self.uid() && ping.knownVersion() == ownVersion
@@ -416,6 +423,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         state.flatMap(known -> known.ring().entryOf(self.node())).map(RingEntry::version).orElse(0);
     Refusals.byPeer(own(), entry, from).ifPresent(this::end);
     noteRing(from);
+    pingers.replace(from.at(), true);
     String mismatch = Refusals.mismatch(own(), from);
     if (serving && !mismatch.isEmpty() && from.hasRing() && isNewProblem(mismatch)) {
       getContext().getLog().error("Found another cluster: {}", mismatch);
@@ -443,6 +451,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       ringExists = true;
       refresh();
     }
+  }
+
+  /**
+   * A ping comes from a node that knew a member at this address, but only its status names its
+   * cluster. If that node cannot hear this one, the status arrives with its next search.
+   */
+  private boolean mayRingExist() {
+    return ringExists || pingers.containsValue(false);
   }
 
   private Behavior<Command> onDigestsChanged(DigestsChanged message) {
@@ -539,7 +555,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             state.isEmpty() && awaited.isEmpty() ? exchange.completeByRing() : Map.of(),
             state,
             secrets,
-            ringExists));
+            mayRingExist()));
     boolean isStarting = !serving && (!mayProceed || own().hasRing() || plan.peers().isEmpty());
     Readiness readiness =
         own().removed().containsKey(self.node())
@@ -549,7 +565,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 members,
                 own().hasRing(),
                 settled,
-                ringExists,
+                mayRingExist(),
                 founders,
                 probes.candidates());
     setup

@@ -97,7 +97,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
    * @param members empty while this node may neither fetch a ring nor vote
    * @param holders the addresses of the nodes that have a ring to fetch
    * @param settings the complete settings that this node has received, by the id of their ring
-   * @param ringExists whether any node of this cluster has ever reported a ring
+   * @param ringExists whether any node of this cluster has ever reported a ring, or may be about to
    */
   public record MembershipUpdate(
       MemberDirectory members,
