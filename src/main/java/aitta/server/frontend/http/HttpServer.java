@@ -55,6 +55,7 @@ public final class HttpServer {
 
   private final ActorSystem system;
   private final RequestHandler handler;
+  private final OpenFeeds feeds;
   private final BodyMemory memory;
   private final ClientPort server;
   private final Function<Integer, CompletionStage<ClientPort>> management;
@@ -63,13 +64,14 @@ public final class HttpServer {
 
   private HttpServer(
       ActorSystem system,
-      RequestHandler handler,
+      Handlers handlers,
       BodyMemory memory,
       ClientPort server,
       Function<Integer, CompletionStage<ClientPort>> management,
       TimeFactor timeFactor) {
     this.system = system;
-    this.handler = handler;
+    this.handler = handlers.api();
+    this.feeds = handlers.feeds();
     this.memory = memory;
     this.server = server;
     this.management = management;
@@ -109,8 +111,7 @@ public final class HttpServer {
             layers.around(handlers.api()))
         .thenApply(
             port ->
-                new HttpServer(
-                    system, handlers.api(), memory, port, management, settings.timeFactor()));
+                new HttpServer(system, handlers, memory, port, management, settings.timeFactor()));
   }
 
   /**
@@ -168,7 +169,7 @@ public final class HttpServer {
         admission::unseenNanos);
   }
 
-  private record Handlers(RequestHandler api, RequestHandler management) {}
+  private record Handlers(RequestHandler api, RequestHandler management, OpenFeeds feeds) {}
 
   private static Handlers handlers(
       ActorSystem system,
@@ -196,7 +197,8 @@ public final class HttpServer {
         route ->
             new RequestHandler(
                 route.handler(system), guard, bodies, telemetry, store, admission, settings);
-    return new Handlers(handler.apply(routes.route()), handler.apply(routes.managementRoute()));
+    return new Handlers(
+        handler.apply(routes.route()), handler.apply(routes.managementRoute()), feeds);
   }
 
   /** Returns the address and port on which the server listens. */
@@ -246,6 +248,7 @@ public final class HttpServer {
   }
 
   private CompletionStage<Done> drained(long deadline) {
+    feeds.endEventStreams(); // This is repeated, because a pending request may open a feed.
     if (handler.open() == 0) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }

@@ -12,6 +12,7 @@ import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.request.ListEntry;
 import aitta.core.request.ListRequest;
+import aitta.core.request.Outcome;
 import aitta.core.version.Dot;
 import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
@@ -55,6 +56,8 @@ class FeedTest {
   private static final AtomicReference<TokenTable> tokens = new AtomicReference<>();
 
   @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
+
+  @RegisterExtension static final TestHttpServer stopping = TestHttpServer.start();
 
   @RegisterExtension
   static final TestHttpServer guarded =
@@ -333,6 +336,33 @@ class FeedTest {
       assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n");
     }
     await().until(() -> feed.isClosed);
+  }
+
+  @Test
+  void stopAsksABrowserToReconnectButDoesNotLetJsonLinesSeemComplete() throws Exception {
+    try (RawConnection events = stopping.connect();
+        RawConnection lines = stopping.connect();
+        RawConnection busy = stopping.connect()) {
+      serve(stopping);
+      String get = "GET " + PATH + "?wait=1h";
+      events.send(
+          TestHttpServer.request(get, "", "Accept: text/event-stream", "Connection: close"));
+      lines.send(TestHttpServer.request(get, ""));
+      assertThat(events.read().status()).isEqualTo(200);
+      assertThat(lines.read().status()).isEqualTo(200);
+
+      // A pending request keeps the connections open, so that the test does not depend on timing.
+      CompletableFuture<Outcome> late = new CompletableFuture<>();
+      stopping.backend.script = request -> late;
+      busy.send(TestHttpServer.request("GET /v1/buckets/b/keys/k", ""));
+      await().until(() -> !stopping.backend.requests.isEmpty());
+
+      stopping.server.stop(Duration.ofHours(1));
+
+      assertThat(events.readToEnd()).contains("retry:").endsWith("0\r\n\r\n");
+      late.complete(new Outcome.QuorumNotMet(2, 1, "late"));
+      assertThat(lines.readToEnd()).doesNotEndWith("0\r\n\r\n");
+    }
   }
 
   @Test

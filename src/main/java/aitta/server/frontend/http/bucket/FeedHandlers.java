@@ -97,7 +97,7 @@ public record FeedHandlers(
 
   private Source<ByteString, NotUsed> lines(
       Feed feed, FeedFormat form, FeedRequest request, FeedCursors cursors, ApiCall call) {
-    SharedKillSwitch killSwitch = open.begin(call, request.bucket());
+    SharedKillSwitch killSwitch = open.begin(call, request.bucket(), form);
     Permit room = memory.forResponse();
     AtomicBoolean isClosed = new AtomicBoolean();
     Runnable cleanup =
@@ -111,7 +111,8 @@ public record FeedHandlers(
     call.client().whenInputEnds(call.client()::close);
     Source<ByteString, NotUsed> text =
         Source.unfoldAsync(false, wasLast -> next(feed, wasLast, isClosed, room))
-            .map(batch -> KeyStream.reserve(text(batch, form, request, cursors), room));
+            .map(batch -> KeyStream.reserve(text(batch, form, request, cursors), room))
+            .via(killSwitch.flow());
     if (form == FeedFormat.EVENTS) {
       text =
           text.recover(
@@ -123,7 +124,6 @@ public record FeedHandlers(
                   .build());
     }
     return text.keepAlive(HEARTBEAT_INTERVAL, form::heartbeat)
-        .via(killSwitch.flow())
         .backpressureTimeout(settings.streamStall())
         .watchTermination(
             (nothing, sent) -> {

@@ -2,6 +2,7 @@ package aitta.server.frontend.http.bucket;
 
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.store.feed.Feed;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.stream.KillSwitches;
@@ -9,11 +10,11 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the open change feeds, so that a feed can be aborted when its access token is revoked.
- * This class is thread-safe.
+ * Tracks the open change feeds, so that a feed can be aborted when its access token is revoked, or
+ * ended when the node stops. This class is thread-safe.
  */
 public final class OpenFeeds {
-  private record OpenFeed(ApiCall call, String bucket) {}
+  private record OpenFeed(ApiCall call, String bucket, FeedFormat format) {}
 
   private final AccessGuard guard;
   private final Map<SharedKillSwitch, OpenFeed> open = new ConcurrentHashMap<>();
@@ -27,9 +28,9 @@ public final class OpenFeeds {
    * Registers a feed and returns the kill switch that aborts it. The caller must call {@link #end}
    * when the feed closes.
    */
-  SharedKillSwitch begin(ApiCall call, String bucket) {
+  SharedKillSwitch begin(ApiCall call, String bucket, FeedFormat format) {
     SharedKillSwitch killSwitch = KillSwitches.shared("feed");
-    OpenFeed feed = new OpenFeed(call, bucket);
+    OpenFeed feed = new OpenFeed(call, bucket, format);
     open.put(killSwitch, feed);
     check(killSwitch, feed); // The token may have been revoked while the feed was being opened.
     return killSwitch;
@@ -50,6 +51,19 @@ public final class OpenFeeds {
     }
     tokens = now;
     open.forEach(this::check);
+  }
+
+  /**
+   * Asks the readers of server-sent events to reconnect. A feed of JSON lines must not end
+   * normally, because its reader would conclude that it has caught up.
+   */
+  public void endEventStreams() {
+    open.forEach(
+        (killSwitch, feed) -> {
+          if (feed.format() == FeedFormat.EVENTS) {
+            killSwitch.abort(new Feed.CutException("this node is stopping"));
+          }
+        });
   }
 
   private void check(SharedKillSwitch killSwitch, OpenFeed feed) {

@@ -52,7 +52,7 @@ class OpenFeedsTest {
         HttpRequest.create()
             .addHeader(RawRequestURI.create("/v1/buckets/b/changes"))
             .addHeader(Authorization.oauth2(token));
-    SharedKillSwitch cut = feeds.begin(new ApiCall(request, null, null), "b");
+    SharedKillSwitch cut = feeds.begin(new ApiCall(request, null, null), "b", FeedFormat.LINES);
     return Source.maybe().via(cut.flow()).runWith(Sink.ignore(), system);
   }
 
