@@ -107,6 +107,7 @@ final class SimulatedListings {
             this::submit,
             bucket -> BucketProperties.DEFAULT,
             () -> true,
+            () -> Integer.MAX_VALUE,
             node.clock::nanos);
     // The simulation has no Cluster Sharding, so deletions run on the node that accepts them.
     deletions = context.spawnAnonymous(DeletionDispatcher.create(id -> Optional.empty(), access));

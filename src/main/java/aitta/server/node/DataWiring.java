@@ -410,6 +410,7 @@ final class DataWiring {
             this::submit,
             node.buckets()::propertiesOf,
             () -> node.readiness().get().ready(),
+            throttling.bulk()::limit,
             shared.clock()::nanos);
     ShardedEntities entities = new ShardedEntities(system, shared);
     entities.start(

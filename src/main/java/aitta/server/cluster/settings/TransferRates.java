@@ -19,7 +19,7 @@ import scala.concurrent.ExecutionContext;
  * @param hints the limit for delivering hints to one node
  * @param served throttles the data that other nodes fetch from this one
  * @param moves how many changes of owners this node may run at once
- * @param bulk how many operations of one batch may run concurrently
+ * @param bulk how many operations of one batch or deletion by prefix may run concurrently
  */
 public record TransferRates(
     Rate handoff,

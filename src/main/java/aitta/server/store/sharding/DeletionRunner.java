@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -57,6 +58,7 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
    *
    * @param isReady whether the node serves requests; until then it may not know a bucket's
    *     properties
+   * @param pace how many deletes may run at once without delaying other requests; at least 1
    * @param nanos the monotonic clock
    */
   public record Access(
@@ -64,6 +66,7 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
       Function<Request, CompletionStage<Outcome>> submit,
       Function<String, BucketProperties> properties,
       BooleanSupplier isReady,
+      IntSupplier pace,
       LongSupplier nanos) {}
 
   sealed interface Command {}
@@ -195,7 +198,8 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
     if (isStalled()) {
       return inFlight == 0 ? fail() : this;
     }
-    while (inFlight < MAX_IN_FLIGHT && !keys.isEmpty()) {
+    int limit = Math.min(MAX_IN_FLIGHT, store.pace().getAsInt());
+    while (inFlight < limit && !keys.isEmpty()) {
       delete(keys.poll());
     }
     if (inFlight == 0) {

@@ -100,6 +100,15 @@ class DeletionsTest {
   }
 
   @Test
+  void deletionYieldsToOtherRequestsAndStillFinishes() {
+    bucket.pace = 3;
+    String id = startHeld();
+    assertThat(bucket.deletes).hasValue(3);
+    release();
+    assertThat(report(id).state()).isEqualTo(State.DONE);
+  }
+
+  @Test
   void deletionContinuesWhenTheNodeThatAcceptedItIsUnreachable() {
     String id = startHeld();
     originIsReachable = false;

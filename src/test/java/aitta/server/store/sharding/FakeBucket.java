@@ -31,6 +31,7 @@ final class FakeBucket {
   /** Deletes are acknowledged when this completes. */
   volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
 
+  volatile int pace = Integer.MAX_VALUE;
   volatile boolean isReady = true;
 
   void put(String... keys) {
@@ -39,7 +40,12 @@ final class FakeBucket {
 
   DeletionRunner.Access access(LongSupplier nanos) {
     return new DeletionRunner.Access(
-        this::list, this::delete, bucket -> BucketProperties.DEFAULT, () -> isReady, nanos);
+        this::list,
+        this::delete,
+        bucket -> BucketProperties.DEFAULT,
+        () -> isReady,
+        () -> pace,
+        nanos);
   }
 
   private CompletionStage<ListOutcome> list(ListRequest request) {
