@@ -13,6 +13,7 @@ import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.peer.Phase;
 import aitta.server.cluster.peer.Phases;
 import aitta.server.cluster.peer.message.ControlMessage.ControlRequest;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.strong.table.RaftMessages;
@@ -185,6 +186,77 @@ class PhasesTest extends SimulationTestBase {
     List.of(b, c).forEach(node -> node.setReachable(a.id, false));
     assertWritable(2_000, c);
     assertThat(ledBy(c)).isEqualTo(keysOfA);
+  }
+
+  @Test
+  void drainingOwnerWithASlowDiskStillForwardsEventualWrites() {
+    List<PeerMessage> received = new ArrayList<>();
+    delivery =
+        (node, request, reply) -> {
+          received.add(request);
+          return request;
+        };
+    phasesOf(a).setOwn(Phase.SLOW_DISK, true);
+    a.process().drain().begin();
+    List<Outcome> outcomes = write(a, KEYS.get(0), 0);
+    run(100);
+    assertThat(outcomes).anyMatch(Availability::isServed);
+    assertThat(received).hasAtLeastOneElementOfType(EventualMessage.Forward.class);
+  }
+
+  @Test
+  void idleRangesLeaveTheirDrainingPreferredLeaderAndDoNotReturn() {
+    run(60_000);
+    a.process().drain().begin();
+    run(100);
+    assertThat(ledBy(a)).isEmpty();
+    elections.clear();
+    assertWritable(20_000, a, b, c);
+    assertThat(elections).isEmpty();
+  }
+
+  @Test
+  void twoDrainingOwnersHandOverToTheThird() {
+    List.of(a, b).forEach(node -> node.process().drain().begin());
+    assertWritable(2_500, a, b, c);
+    assertThat(ledBy(c)).isEqualTo(keysOfA);
+  }
+
+  @Test
+  void drainingLeaderHandsOverAlthoughItsFollowersAreBehind() {
+    keysOfA.forEach(key -> write(a, key, 0));
+    List.of(b, c).forEach(node -> node.losesEntriesUntil = Long.MAX_VALUE);
+    run(50);
+    a.process().drain().begin();
+    run(50);
+    List.of(b, c).forEach(node -> node.losesEntriesUntil = 0);
+    assertWritable(2_500, a, b, c);
+    assertThat(ledBy(a)).isEmpty();
+  }
+
+  @Test
+  void nodeDrainsRangesThatWereNotUsedSinceAllNodesRestarted() {
+    cluster.nodes().forEach(this::restart);
+    cluster.nodes().forEach(node -> phasesOf(node).setOwn(Phase.WARMING_UP, false));
+    run(5_000);
+    a.process().drain().begin();
+    run(100);
+    assertThat(ledBy(a)).isEmpty();
+    assertWritable(1_000, a, b, c);
+    assertThat(ledBy(a)).isEmpty();
+  }
+
+  @Test
+  void lateNewsOfADrainDoesNotStickToTheRestartedNode() {
+    a.process().drain().begin();
+    run(100);
+    restart(a);
+    phasesOf(a).setOwn(Phase.WARMING_UP, false);
+    run(2_000);
+    phasesOf(b).set(a.id, Phase.DRAINING);
+    run(600);
+    assertThat(phasesOf(b).notServing()).isEmpty();
+    assertThat(ledBy(a)).isEqualTo(keysOfA);
   }
 
   @Test

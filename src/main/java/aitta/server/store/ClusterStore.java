@@ -247,6 +247,12 @@ public final class ClusterStore implements Store {
   }
 
   @Override
+  public boolean hasSlowDisk() {
+    Services started = services.get();
+    return started != null && started.peers().phases().hasSlowDisk();
+  }
+
+  @Override
   public Phase phase() {
     Services started = services.get();
     return started == null ? Phase.UNKNOWN : started.peers().phases().own();

@@ -109,6 +109,9 @@ public interface Store {
   /** Returns this node's phase, which is unknown until the data is open. */
   Phase phase();
 
+  /** Returns whether this node's disk is slow, even if the node is draining. */
+  boolean hasSlowDisk();
+
   /** Returns whether this node reaches a majority of the owners of at least half of the ranges. */
   boolean reachesQuorums();
 

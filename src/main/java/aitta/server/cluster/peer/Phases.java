@@ -4,18 +4,18 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 
 /** The {@link Phase} of each node, as this node knows it. This class is thread-safe. */
 public final class Phases {
   private final NodeId self;
-  private final Set<Phase> own = EnumSet.of(Phase.SERVING);
+  private final Set<Phase> own = new CopyOnWriteArraySet<>(Set.of(Phase.SERVING));
   private final Set<NodeId> noticedBy = ConcurrentHashMap.newKeySet();
   private volatile Map<NodeId, Phase> notServing = Map.of();
   private volatile Consumer<NodeId> onChange = node -> {};
@@ -38,6 +38,11 @@ public final class Phases {
 
   public Phase own() {
     return of(self);
+  }
+
+  /** Returns whether this node's disk is slow, which {@link #own} does not show during a drain. */
+  public boolean hasSlowDisk() {
+    return own.contains(Phase.SLOW_DISK);
   }
 
   public boolean isServing(NodeId node) {

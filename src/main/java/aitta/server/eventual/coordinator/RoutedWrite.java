@@ -3,7 +3,6 @@ package aitta.server.eventual.coordinator;
 import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
-import aitta.server.cluster.peer.Phase;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.replica.VersionRequester;
@@ -33,7 +32,7 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
       ClientContext earlierAttempts,
       RunningRequest running) {
     RoutedWrite task = new RoutedWrite(write, earlierAttempts, shared.routes().of(write.key()));
-    return task.route().isOwner(shared.self()) && shared.peers().phases().own() != Phase.SLOW_DISK
+    return task.route().isOwner(shared.self()) && !shared.peers().phases().hasSlowDisk()
         ? task.coordinateAsOwner(shared, running)
         : WriteForwarder.create(shared, task, running);
   }

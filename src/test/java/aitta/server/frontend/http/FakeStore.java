@@ -88,6 +88,7 @@ public final class FakeStore implements Store {
           new TrafficSampler(new AtomicLong()::incrementAndGet),
           new SlowLog("n1", Duration.ofSeconds(1)));
   volatile int ranges = 128;
+  volatile boolean hasSlowDisk;
   volatile int bulkConcurrency = Integer.MAX_VALUE;
   public volatile String notReady;
   public volatile String pausedReason;
@@ -111,6 +112,7 @@ public final class FakeStore implements Store {
     deletions.clear();
     script = null;
     listScript = null;
+    hasSlowDisk = false;
     bulkConcurrency = Integer.MAX_VALUE;
     ranges = 128;
     feeds = request -> new FeedOutcome.Incomplete("no feed in this test");
@@ -345,6 +347,11 @@ public final class FakeStore implements Store {
   @Override
   public Set<String> configuredBuckets() {
     return properties.keySet();
+  }
+
+  @Override
+  public boolean hasSlowDisk() {
+    return hasSlowDisk || phase == Phase.SLOW_DISK;
   }
 
   @Override

@@ -87,6 +87,13 @@ class ReportRoutesTest {
   }
 
   @Test
+  void drainDoesNotMakeANodeWithASlowDiskReady() throws Exception {
+    http.backend.hasSlowDisk = true;
+    http.backend.phase = Phase.DRAINING;
+    assertThat(http.send("GET /health/ready").status()).isEqualTo(503);
+  }
+
+  @Test
   void isolatedNodeIsReadyButNotServing() throws Exception {
     http.backend.reachesQuorums = false;
     assertThat(http.send("GET /health/serving").text()).contains("503", "too few owners");

@@ -41,7 +41,7 @@ public record NodeHandlers(Store store, Telemetry telemetry, BooleanSupplier isR
     String reason = store.notReadyBecause();
     if (reason != null) {
       throw Problems.notReady(reason);
-    } else if (store.phase() == Phase.SLOW_DISK) {
+    } else if (store.hasSlowDisk()) {
       throw Problems.notReady("its disk is slow or hangs; check the disk, and prefer other nodes");
     }
     return ok("ready");
