@@ -31,6 +31,7 @@ import aitta.cli.data.ListCommand;
 import aitta.cli.data.PutCommand;
 import aitta.cli.data.TouchCommand;
 import aitta.cli.data.WatchCommand;
+import aitta.cli.option.EnvironmentDefaults;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.Console;
 import aitta.cli.subcommand.ClientSubcommand;
@@ -196,6 +197,7 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
         // Keys and values may begin with @, which picocli would otherwise treat as an argument
         // file.
         .setExpandAtFiles(false)
+        .setDefaultValueProvider(new EnvironmentDefaults(System.getenv()))
         .registerConverter(Duration.class, AittaCommand::duration)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(AittaCommand::onUsageError)

@@ -1,2 +1,5 @@
-/** The syntax of keys, durations, backup names and JSON in the HTTP API. */
+/**
+ * The syntax of keys, durations, backup names and JSON in the HTTP API, and of environment
+ * variables.
+ */
 package aitta.api.text;

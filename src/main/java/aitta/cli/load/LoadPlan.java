@@ -33,7 +33,7 @@ public final class LoadPlan {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      defaultValue = "${env:AITTA_URL:-http://127.0.0.1:8080}",
+      defaultValue = "http://127.0.0.1:8080",
       split = ",",
       description =
           "URL of a node; repeat the option or use commas for several (default: AITTA_URL,"

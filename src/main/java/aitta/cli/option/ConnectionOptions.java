@@ -14,7 +14,7 @@ public final class ConnectionOptions {
       names = {"-u", "--url"},
       paramLabel = "URL",
       split = ",",
-      defaultValue = "${env:AITTA_URL:-http://127.0.0.1:8080}",
+      defaultValue = "http://127.0.0.1:8080",
       description =
           "URL of any node, or several URLs separated by commas (default: AITTA_URL, or"
               + " http://127.0.0.1:8080).")

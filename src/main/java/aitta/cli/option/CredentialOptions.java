@@ -9,7 +9,6 @@ public final class CredentialOptions {
   @Option(
       names = "--token",
       paramLabel = "TOKEN",
-      defaultValue = "${env:AITTA_TOKEN}",
       description =
           "Token for access control (default: AITTA_TOKEN, which does not show in process lists).")
   private @Nullable String token;
@@ -17,7 +16,6 @@ public final class CredentialOptions {
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      defaultValue = "${env:AITTA_TLS_CA}",
       description =
           "PEM file of the CA certificates to trust for HTTPS (default: AITTA_TLS_CA, or"
               + " Java's trust store).")
@@ -29,7 +27,7 @@ public final class CredentialOptions {
 
   /**
    * Returns the PEM file of trusted CA certificates, or null to use the JDK's trust store. An empty
-   * environment variable counts as unset.
+   * value counts as unset.
    */
   public @Nullable Path authorities() {
     return authorities == null || authorities.toString().isEmpty() ? null : authorities;

@@ -19,8 +19,7 @@ public sealed interface BackupLocation {
    * @param prefix either empty or ends with a slash
    */
   record Bucket(String name, String prefix) implements BackupLocation {
-    private static final Pattern ANY_URL =
-        Pattern.compile("(?is)(s3:|s3//|[a-z][a-z0-9+.-]*://).*");
+    private static final Pattern ANY_URL = Pattern.compile("(?is)(s3:|s3//|[^/]*://).*");
 
     // The characters of a prefix are those that Amazon S3 documents as safe in object keys.
     private static final Pattern URL =

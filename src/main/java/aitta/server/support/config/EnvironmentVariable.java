@@ -1,5 +1,6 @@
 package aitta.server.support.config;
 
+import aitta.api.text.EnvironmentValues;
 import aitta.core.model.NearestName;
 import java.util.Arrays;
 import java.util.List;
@@ -72,9 +73,12 @@ public enum EnvironmentVariable {
    * Kubernetes injected for a service, counts as unset.
    */
   Optional<String> in(Map<String, String> environment) {
-    return Optional.ofNullable(environment.get(name()))
-        .map(String::strip)
-        .filter(v -> !v.isEmpty() && !SERVICE.matcher(name() + "=" + v).matches());
+    try {
+      return Optional.of(EnvironmentValues.read(environment, name()))
+          .filter(v -> !v.isEmpty() && !SERVICE.matcher(name() + "=" + v).matches());
+    } catch (IllegalArgumentException e) {
+      throw new InvalidSettingException(name(), "\"...\"", e.getMessage());
+    }
   }
 
   static boolean isVariable(String name) {

@@ -53,6 +53,11 @@ class BackupLocationTest {
         "s3://barn/a b",
         "s3://host:9000/barn",
         "S3://barn",
+        "gs://barn",
+        "b2://barn",
+        "\"s3://barn",
+        "“s3://barn”",
+        "=s3://barn",
         "https://host/barn",
         "s3://key:hun/ter2@barn/a",
         "s3://barn/a?secret=hunter2"

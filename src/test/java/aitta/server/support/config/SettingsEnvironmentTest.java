@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsEnvironmentTest {
@@ -218,6 +219,24 @@ class SettingsEnvironmentTest {
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining(EnvironmentVariable.valueOf(name).setting())
         .hasMessageContaining(wanted);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void quotedValueIsRefusedWithoutBeingRepeated(EnvironmentVariable variable) {
+    for (String value : List.of("\"s3://hidden\"", "'hidden'\r", "\"\"", "\"hidden\" # note")) {
+      assertThatThrownBy(() -> load(Map.of(variable.name(), value)))
+          .isInstanceOf(InvalidSettingException.class)
+          .hasMessageContainingAll(variable.name(), "quotes")
+          .hasMessageNotContaining("hidden");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/mnt/ann's", "'90s", "./\"a\"", "/mnt/disk #2"})
+  void pathMayContainQuotesAndEndWithACarriageReturn(String path) {
+    assertThat(load(Map.of("AITTA_BACKUP_DIR", path + "\r")).backupDir())
+        .isEqualTo(new BackupLocation.Directory(Path.of(path)));
   }
 
   @Test

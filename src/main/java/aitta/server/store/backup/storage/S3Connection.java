@@ -1,5 +1,6 @@
 package aitta.server.store.backup.storage;
 
+import aitta.api.text.EnvironmentValues;
 import aitta.server.support.config.BackupLocation;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -9,9 +10,11 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
@@ -115,7 +118,33 @@ final class S3Connection {
   }
 
   StorageFailedException failure(String action, String subject, Exception cause) {
-    return new StorageFailedException("cannot " + action + " " + subject + ": " + explain(cause));
+    return new StorageFailedException(
+        "cannot "
+            + action
+            + " "
+            + subject
+            + ": "
+            + explain(cause)
+            + adviceOnVariables(System.getenv()));
+  }
+
+  /**
+   * Names the SDK's variables that have quotes or whitespace around their values. They are not
+   * refused in advance, because a store that reads the same environment file expects the quotes in
+   * its secret.
+   */
+  static String adviceOnVariables(Map<String, String> environment) {
+    String names =
+        environment.entrySet().stream()
+            .filter(one -> one.getKey().startsWith("AWS_"))
+            .filter(
+                one ->
+                    EnvironmentValues.isQuoted(one.getValue())
+                        || !one.getValue().equals(one.getValue().strip()))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .collect(Collectors.joining(", "));
+    return names.isEmpty() ? "" : "; remove the quotes or whitespace around the value of " + names;
   }
 
   private String explain(Exception failure) {

@@ -28,6 +28,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -161,6 +162,16 @@ class BucketFailuresTest {
     assertThatThrownBy(storage(TestLimits.WAIT, missing)::list)
         .hasMessageContaining("AWS_ACCESS_KEY_ID")
         .hasMessageNotContaining("hid den");
+  }
+
+  @Test
+  void malformedVariablesOfTheSdkAreNamedWithoutTheirValues() {
+    assertThat(S3Connection.adviceOnVariables(Map.of("AWS_REGION", "eu", "OTHER", "'a'")))
+        .isEmpty();
+    assertThat(S3Connection.adviceOnVariables(Map.of("AWS_SECRET_ACCESS_KEY", "\"hidden\"")))
+        .isEqualTo("; remove the quotes or whitespace around the value of AWS_SECRET_ACCESS_KEY");
+    assertThat(S3Connection.adviceOnVariables(Map.of("AWS_ENDPOINT_URL", "http://store\r")))
+        .endsWith("AWS_ENDPOINT_URL");
   }
 
   @Test
