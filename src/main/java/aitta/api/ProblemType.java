@@ -15,6 +15,7 @@ public enum ProblemType {
   MEMBERSHIP_CONFLICT(
       409, "membership-conflict", "The request conflicts with the current cluster membership"),
   BACKUP_CONFLICT(409, "backup-conflict", "The request conflicts with another backup"),
+  BACKUP_FAILED(409, "backup-failed", "The backup could not be started"),
   WRONG_KIND(409, "wrong-kind", "The operation does not match the object's type"),
   STRONG_BUCKET_REQUIRED(409, "strong-bucket-required", "The operation needs a strong bucket"),
   BUCKET_NOT_EMPTY(409, "bucket-not-empty", "This change requires an empty bucket"),

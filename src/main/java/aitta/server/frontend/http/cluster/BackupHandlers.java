@@ -1,5 +1,6 @@
 package aitta.server.frontend.http.cluster;
 
+import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles {@code /v1/cluster/backup} and {@code /v1/cluster/backup/{name}}, which start and list
@@ -44,14 +46,12 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
     return bodies.readJson(
         call,
         MAX_BODY,
-        body -> {
-          String name = nameIn(body);
-          return storeCall.run(TIMEOUT, action(name, body), begun -> started(name, begun));
-        });
+        body -> storeCall.run(TIMEOUT, action(nameIn(body), body), response -> response));
   }
 
   /** Validates the body of {@code POST /v1/cluster/backup}, and returns what it asks for. */
-  private Supplier<CompletionStage<Started>> action(String name, JsonNode body) throws Refusal {
+  private Supplier<CompletionStage<HttpResponse>> action(String name, JsonNode body)
+      throws Refusal {
     for (var field : body.properties()) {
       if (!FIELDS.contains(field.getKey())) {
         throw Refusal.invalid(
@@ -61,17 +61,20 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
     }
     boolean isScheduled = body.has("every") || body.has("keep");
     if (!body.has("stop")) {
-      return isScheduled ? scheduling(name, body) : () -> admin.startBackup(name);
+      return isScheduled
+          ? scheduling(name, body)
+          : () -> admin.startBackup(name).thenApply(begun -> started(name, begun));
     }
     if (isScheduled || !body.path("stop").asBoolean()) {
       throw Refusal.invalid(
           "'stop' can only be true, and cannot be combined with 'every' or 'keep'");
     }
-    return () -> admin.schedule(name, null);
+    return () -> schedule(name, null);
   }
 
   /** Starts or changes a continuous backup. An omitted field keeps its value. */
-  private Supplier<CompletionStage<Started>> scheduling(String name, JsonNode body) throws Refusal {
+  private Supplier<CompletionStage<HttpResponse>> scheduling(String name, JsonNode body)
+      throws Refusal {
     String setting = admin.settings().getOrDefault(RuntimeSetting.BACKUP_SCHEDULE.key(), "");
     BackupSchedule now = BackupSchedule.parse(setting);
     BackupSchedule running = now != null && now.name().equals(name) ? now : null;
@@ -88,16 +91,39 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
     }
     BackupSchedule schedule = new BackupSchedule(name, every, keep);
     if (running != null || body.has("keep")) {
-      return () -> admin.schedule(name, schedule);
+      return () -> schedule(name, schedule);
     }
     // The retention of a stopped backup is not recorded, and the default could delete its history.
-    String conflict =
-        "backup '%s' may already have files; say with 'keep' (--keep) how much history to keep";
-    var refused = CompletableFuture.completedStage(new Started(null, conflict.formatted(name)));
     return () ->
         admin
             .backup(name)
-            .thenCompose(old -> old == null ? admin.schedule(name, schedule) : refused);
+            .thenCompose(
+                old ->
+                    old == null
+                        ? schedule(name, schedule)
+                        : CompletableFuture.completedStage(refusalWithoutKeep(old)));
+  }
+
+  /**
+   * Explains why a backup cannot be treated as new: it has files, or a node cannot rule that out.
+   */
+  private static HttpResponse refusalWithoutKeep(BackupReport old) {
+    String advice = "say with 'keep' (--keep) how much history to keep";
+    for (BackupReport.Node node : old.nodes()) {
+      if (old.state() == BackupReport.State.FAILED && node.state() == BackupReport.State.FAILED) {
+        return Problems.response(
+            ProblemType.BACKUP_FAILED,
+            "node %s reports: %s. To schedule it anyway, %s"
+                .formatted(node.node(), node.detail(), advice));
+      }
+    }
+    return Problems.response(
+        ProblemType.BACKUP_CONFLICT,
+        "backup '%s' may already have files; %s".formatted(old.name(), advice));
+  }
+
+  private CompletionStage<HttpResponse> schedule(String name, @Nullable BackupSchedule schedule) {
+    return admin.schedule(name, schedule).thenApply(begun -> started(name, begun));
   }
 
   private static String nameIn(JsonNode body) throws Refusal {

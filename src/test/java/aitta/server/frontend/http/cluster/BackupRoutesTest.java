@@ -6,6 +6,7 @@ import aitta.api.BackupReport;
 import aitta.cli.CommandLineRun;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
+import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import java.nio.charset.StandardCharsets;
@@ -92,6 +93,22 @@ class BackupRoutesTest {
     assertThat(aitta.err()).contains("--keep");
     assertThat(schedule()).isEmpty();
     assertThat(aitta.run("backup ledger --every 1m --keep 90d --no-wait")).isZero();
+  }
+
+  @Test
+  void failureOfTheStorageIsReportedInsteadOfAConflict() {
+    List<BackupReport.Node> nodes =
+        List.of(
+            BackupCoordinator.withoutFiles("n1", BackupReport.State.MISSING, null),
+            BackupCoordinator.withoutFiles(
+                "n2", BackupReport.State.FAILED, "SignatureDoesNotMatch"));
+    http.backend.administration.backups.put("shop", BackupCoordinator.summarize("shop", nodes));
+    CommandLineRun aitta =
+        new CommandLineRun("http://127.0.0.1:" + http.server.address().getPort());
+
+    assertThat(aitta.run("backup shop --every 2s")).isOne();
+    assertThat(aitta.err()).contains("n2", "SignatureDoesNotMatch").doesNotContain("conflict");
+    assertThat(schedule()).isNull();
   }
 
   @Test
