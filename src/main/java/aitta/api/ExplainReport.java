@@ -1,5 +1,6 @@
 package aitta.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
@@ -16,7 +17,7 @@ public record ExplainReport(String key, int range, List<Replica> replicas) {
   /**
    * The state of the key on one node.
    *
-   * @param role {@code owner} or {@code stand-in} (a fallback node)
+   * @param role the source of {@link #fallback}, which nodes of every release send
    * @param answered false if the node did not respond, in which case its versions are unknown
    * @param catchingUp whether the replica is still catching up and therefore does not count towards
    *     strict reads
@@ -25,6 +26,23 @@ public record ExplainReport(String key, int range, List<Replica> replicas) {
       String node, String role, boolean answered, boolean catchingUp, List<HeldVersion> versions) {
     public Replica {
       versions = List.copyOf(versions);
+    }
+
+    /** Returns whether the node is a fallback node instead of an owner. */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public boolean fallback() {
+      return !role.equals("owner");
+    }
+
+    /**
+     * Returns {@code owner}, or {@code stand-in} for a fallback node.
+     *
+     * @deprecated Use {@link #fallback}.
+     */
+    @Deprecated(since = "2.1.0")
+    @Override
+    public String role() {
+      return role;
     }
   }
 

@@ -19,7 +19,7 @@ const FSYNC = 'aitta_journal_fsync_seconds';
 const KINDS = ['read', 'write', 'delete', 'list', 'batch'];
 const TOTALS = {
   hedges: 'aitta_coordinator_hedges_total',
-  fallbacks: 'aitta_coordinator_stand_ins_total',
+  fallbacks: 'aitta_coordinator_stand_ins_total', // During an upgrade, some nodes have only this deprecated name.
   readRepairs: 'aitta_coordinator_read_repairs_total',
   keysRepaired: 'aitta_antientropy_keys_repaired_total',
   journalBytes: 'aitta_journal_record_bytes_total',

@@ -40,7 +40,7 @@ function table(report) {
       h('th', { scope: 'col', role: 'columnheader' }, name)))),
     h('tbody', { role: 'rowgroup' }, report.replicas.map((replica) => h('tr', { role: 'row' },
       h('th', { scope: 'row', role: 'rowheader' }, h('strong', {}, replica.node)),
-      h('td', { role: 'cell', 'data-label': 'Role' }, replica.role, replica.catchingUp ? h('span', { class: 'mark warn' }, 'catching up') : null),
+      h('td', { role: 'cell', 'data-label': 'Role' }, replica.fallback ? 'fallback' : 'owner', replica.catchingUp ? h('span', { class: 'mark warn' }, 'catching up') : null),
       h('td', { role: 'cell', 'data-label': 'Versions held', class: 'held' }, held(replica, all))))));
 }
 
@@ -49,7 +49,7 @@ function held(replica, all) {
     return h('span', { class: 'mark bad' }, 'did not answer');
   }
   if (replica.versions.length === 0) {
-    return h('span', { class: `mark ${all.size > 0 && replica.role === 'owner' ? 'warn' : 'plain'}` }, 'nothing');
+    return h('span', { class: `mark ${all.size > 0 && !replica.fallback ? 'warn' : 'plain'}` }, 'nothing');
   }
   return replica.versions.map((version) => h('div', {},
     h('code', {}, version.dot), ' ',

@@ -99,7 +99,8 @@ class ReportsTest {
   void keyLocationReportSerializesToTheDocumentedJson() throws Exception {
     LocateReport report = new LocateReport("ab", 3, List.of("n1"), List.of("n2"));
     assertThat(json(report))
-        .isEqualTo("{\"hash\":\"ab\",\"range\":3,\"owners\":[\"n1\"],\"standIns\":[\"n2\"]}");
+        .isEqualTo(
+            "{\"hash\":\"ab\",\"range\":3,\"owners\":[\"n1\"],\"standIns\":[\"n2\"],\"fallbackNodes\":[\"n2\"]}");
     assertThat(Json.MAPPER.readValue(json(report), LocateReport.class)).isEqualTo(report);
   }
 
@@ -116,5 +117,13 @@ class ReportsTest {
   void unknownJsonFieldsAreIgnoredWhenAReportIsParsed() throws Exception {
     String newer = "{\"hash\":\"ab\",\"range\":3,\"owners\":[],\"standIns\":[],\"new\":1}";
     assertThat(Json.MAPPER.readValue(newer, LocateReport.class).range()).isEqualTo(3);
+  }
+
+  @Test
+  void standardNamesWorkWithANodeThatSendsOnlyTheDeprecatedOnes() {
+    String location = "{\"owners\":[],\"standIns\":[\"n2\"]}";
+    assertThat(Json.parse(location, LocateReport.class).fallbackNodes()).containsExactly("n2");
+    String replica = "{\"role\":\"stand-in\",\"versions\":[]}";
+    assertThat(Json.parse(replica, ExplainReport.Replica.class).fallback()).isTrue();
   }
 }

@@ -85,7 +85,7 @@ class ContractAdminIT {
   }
 
   @Test
-  void backupAndRestoreEndpointsReportSuccessAndErrors() {
+  void backupAndRestoreEndpointsReportSuccessAndErrors() throws IOException {
     String name = Paths.fresh("by-hand");
     String body = "{\"name\":\"" + name + "\"}";
     Reply begun = client.post("/v1/cluster/backup", body, JSON).expect(202);
@@ -109,6 +109,14 @@ class ContractAdminIT {
                 .path("backups")
                 .findValuesAsText("name"))
         .contains(name);
+    // A file in place of a backup's folder makes the storage fail.
+    Path share =
+        Path.of(client.get("/v1/cluster/backup/" + name).json().at("/nodes/0/path").asText());
+    Path obstacle = Files.createFile(share.getParent().resolveSibling("blocked"));
+    client
+        .post("/v1/cluster/backup", "{\"name\":\"blocked\",\"every\":\"2s\"}", JSON)
+        .expectProblem(409, "backup-failed");
+    Files.delete(obstacle);
     client.get("/v1/cluster/backup/never").expectProblem(404, "not-found");
     client
         .post(
@@ -197,6 +205,15 @@ class ContractAdminIT {
         found(
             "^\\| `(aitta_[a-z0-9_]+)` \\| (counter|gauge|histogram) \\|",
             Files.readString(Path.of("src/site/markdown/metrics.md")));
+    Map<String, String> deprecated =
+        Map.of(
+            "aitta_coordinator_stand_ins_total", "counter",
+            "aitta_log_ranges_led", "gauge",
+            "aitta_log_open_requests", "gauge",
+            "aitta_log_entries_total", "counter",
+            "aitta_log_requests_total", "counter");
+    assertThat(existing).containsAllEntriesOf(deprecated);
+    existing.keySet().removeAll(deprecated.keySet());
     assertThat(documented).containsAllEntriesOf(existing);
     documented.keySet().removeAll(existing.keySet());
     // No node has been down, so the metrics for alerts and hints may have no series yet.

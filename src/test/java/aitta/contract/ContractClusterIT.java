@@ -145,6 +145,7 @@ class ContractClusterIT {
       assertThat(place.path("range").asInt()).isEqualTo(index);
       assertThat(place.path("owners")).isEqualTo(ring.path("ranges").get(index).path("owners"));
       assertThat(place.path("standIns").isArray()).isTrue();
+      assertThat(place.path("fallbackNodes")).isEqualTo(place.path("standIns"));
     }
   }
 

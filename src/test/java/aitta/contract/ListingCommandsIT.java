@@ -146,12 +146,12 @@ class ListingCommandsIT {
     ExplainReport report = client.explain(Key.of(bucket, "two"));
     assertThat(report.replicas())
         // A fallback node may briefly hold a hint.
-        .filteredOn(replica -> replica.role().equals("owner"))
+        .filteredOn(replica -> !replica.fallback())
         .hasSize(3)
         .allMatch(ExplainReport.Replica::answered);
     assertThat(run("explain BUCKET two")).isZero();
     assertThat(aitta.out().lines())
-        .filteredOn(line -> !line.contains("stand-in"))
+        .filteredOn(line -> !line.contains("fallback"))
         .hasSize(1 + 3 * 2);
 
     assertThat(run("conflicts BUCKET --encoded -o raw")).isZero();

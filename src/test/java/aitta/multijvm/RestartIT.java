@@ -181,12 +181,12 @@ class RestartIT {
       node.env().put("AITTA_DRAIN_TIME", "10m");
       node.startAndAwaitReady();
       await("the warm-up").until(() -> node.client().get("/health/serving").status() == 200);
-      await("leaderships").until(() -> NodeContents.metric(node, "aitta_log_ranges_led") > 0);
+      await("leaderships").until(() -> NodeContents.metric(node, "aitta_raft_ranges_led") > 0);
 
       node.sendTerm();
       await("the drain")
           .until(() -> node.client().get("/health/serving").text().contains("is draining"));
-      await("the handover").until(() -> NodeContents.metric(node, "aitta_log_ranges_led") == 0);
+      await("the handover").until(() -> NodeContents.metric(node, "aitta_raft_ranges_led") == 0);
       node.client().put(Paths.key("seats", "k"), "v").expect(204);
       node.client().put(Paths.key("carts", "k"), "v").expect(204);
 

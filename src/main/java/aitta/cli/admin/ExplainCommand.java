@@ -32,13 +32,13 @@ public final class ExplainCommand extends ClientSubcommand {
           !replica.answered() ? "no answer" : replica.catchingUp() ? "catching up" : "ok";
       if (replica.versions().isEmpty()) {
         String holds = replica.answered() ? "nothing" : null;
-        rows.add(row(replica.node(), replica.role(), state, holds, null, null, null));
+        rows.add(row(replica.node(), role(replica), state, holds, null, null, null));
       }
       for (ExplainReport.HeldVersion version : replica.versions()) {
         rows.add(
             row(
                 replica.node(),
-                replica.role(),
+                role(replica),
                 state,
                 version.etag(),
                 version.deleted() ? "deleted" : version.size(),
@@ -48,5 +48,10 @@ public final class ExplainCommand extends ClientSubcommand {
     }
     printTable(List.of("NODE", "ROLE", "STATE", "ETAG", "SIZE", "MODIFIED", "DOT"), rows, report);
     return ExitCodes.OK;
+  }
+
+  @SuppressWarnings("deprecation") // Scripts rely on the values of the raw format.
+  private String role(ExplainReport.Replica replica) {
+    return replica.fallback() && isForPeople() ? "fallback" : replica.role();
   }
 }

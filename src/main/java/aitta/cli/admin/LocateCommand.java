@@ -20,13 +20,15 @@ public final class LocateCommand extends ClientSubcommand {
   protected int run(AittaClient client) {
     LocateReport location = client.cluster().locate(key.of(this));
     printTable(
-        List.of("HASH", "RANGE", "OWNERS", "STAND-INS"),
+        List.of("HASH", "RANGE", "OWNERS", "FALLBACKS"),
         List.of(
             row(
                 location.hash(),
                 location.range(),
                 String.join(",", location.owners()),
-                location.standIns().isEmpty() ? null : String.join(",", location.standIns()))),
+                location.fallbackNodes().isEmpty()
+                    ? null
+                    : String.join(",", location.fallbackNodes()))),
         location);
     return ExitCodes.OK;
   }

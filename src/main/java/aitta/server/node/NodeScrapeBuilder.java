@@ -188,7 +188,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "Reads that asked one more owner because another was slow",
         coordinators.hedges().sum());
     counter(
-        "aitta_coordinator_stand_ins",
+        "aitta_coordinator_fallbacks",
         "Requests to fallback nodes",
         coordinators.fallbacks().sum());
     counter(
@@ -202,17 +202,18 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
   }
 
   private void logs(RaftStatistics logs) {
-    gauge("aitta_log_ranges_led", "Ranges whose strong buckets this node leads", logs.led().size());
     gauge(
-        "aitta_log_open_requests",
+        "aitta_raft_ranges_led", "Ranges whose strong buckets this node leads", logs.led().size());
+    gauge(
+        "aitta_raft_open_requests",
         "Requests in progress on this node's Raft leaders",
         logs.openCount());
     counter(
-        "aitta_log_entries",
+        "aitta_raft_entries",
         "Raft entries that this node knows to be committed",
         logs.committedCount());
     counter(
-        "aitta_log_requests",
+        "aitta_raft_requests",
         "Requests executed by this node's Raft leaders",
         logs.executedCount());
   }

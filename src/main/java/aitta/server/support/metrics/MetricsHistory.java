@@ -21,6 +21,7 @@ public final class MetricsHistory {
           "aitta_http_requests_seconds_",
           "aitta_redis_commands_seconds_",
           "aitta_coordinator_hedges_total",
+          "aitta_coordinator_fallbacks_total",
           "aitta_coordinator_stand_ins_total",
           "aitta_coordinator_read_repairs_total",
           "aitta_antientropy_keys_repaired_total",

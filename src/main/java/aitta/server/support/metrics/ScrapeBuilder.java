@@ -15,6 +15,15 @@ import java.util.stream.Stream;
 
 /** Base class that builds a snapshot of metric values for one Prometheus scrape. */
 public class ScrapeBuilder {
+  /** Maps a metric without labels to the deprecated name under which it is also exported. */
+  private static final Map<String, String> DEPRECATED_NAMES =
+      Map.of(
+          "aitta_coordinator_fallbacks", "aitta_coordinator_stand_ins",
+          "aitta_raft_ranges_led", "aitta_log_ranges_led",
+          "aitta_raft_open_requests", "aitta_log_open_requests",
+          "aitta_raft_entries", "aitta_log_entries",
+          "aitta_raft_requests", "aitta_log_requests");
+
   private final MetricSnapshots.Builder all = MetricSnapshots.builder();
 
   public MetricSnapshots build() {
@@ -25,6 +34,9 @@ public class ScrapeBuilder {
   protected final void counter(String name, String help, double value) {
     CounterDataPointSnapshot point = CounterDataPointSnapshot.builder().value(value).build();
     all.metricSnapshot(CounterSnapshot.builder().name(name).help(help).dataPoint(point).build());
+    if (DEPRECATED_NAMES.containsKey(name)) {
+      counter(DEPRECATED_NAMES.get(name), "Deprecated; use " + name + "_total", value);
+    }
   }
 
   /** Adds a counter with one series per label value. */
@@ -40,6 +52,9 @@ public class ScrapeBuilder {
   protected final void gauge(String name, String help, double value) {
     GaugeDataPointSnapshot point = GaugeDataPointSnapshot.builder().value(value).build();
     all.metricSnapshot(GaugeSnapshot.builder().name(name).help(help).dataPoint(point).build());
+    if (DEPRECATED_NAMES.containsKey(name)) {
+      gauge(DEPRECATED_NAMES.get(name), "Deprecated; use " + name, value);
+    }
   }
 
   protected final void gauge(String name, String help, boolean value) {

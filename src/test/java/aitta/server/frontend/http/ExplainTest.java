@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.ExplainReport;
 import aitta.api.text.Json;
+import aitta.cli.CommandLineRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ class ExplainTest {
     assertThat(report.get("key").asText()).isEqualTo("%2F%FF");
     JsonNode replica = report.get("replicas").get(0);
     assertThat(names(replica))
-        .containsExactly("node", "role", "answered", "catchingUp", "versions");
+        .containsExactly("node", "role", "answered", "catchingUp", "versions", "fallback");
+    assertThat(report.findValuesAsText("fallback")).containsExactly("false", "true");
     assertThat(report.get("replicas").findValuesAsText("role"))
         .containsExactly("owner", "stand-in");
     assertThat(names(replica.get("versions").get(0)))
@@ -35,6 +37,16 @@ class ExplainTest {
         // The fake store reports the request's timeout in milliseconds as the size.
         .isEqualTo(3000);
     assertThat(Json.MAPPER.readValue(response.body(), ExplainReport.class).replicas()).hasSize(2);
+  }
+
+  @Test
+  void onlyTheRawFormatKeepsTheDeprecatedRole() {
+    CommandLineRun aitta =
+        new CommandLineRun("http://127.0.0.1:" + http.server.address().getPort());
+    assertThat(aitta.run("explain barn rye")).isZero();
+    assertThat(aitta.out()).containsPattern("n2 +fallback");
+    assertThat(aitta.run("explain barn rye -o raw")).isZero();
+    assertThat(aitta.out()).contains("n2\tstand-in\t");
   }
 
   private static Iterable<String> names(JsonNode object) {
