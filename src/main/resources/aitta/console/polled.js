@@ -50,8 +50,8 @@ export function polled(id, title, path, draw, ...controls) {
       const selection = getSelection();
       if (next !== drawn && (selection.isCollapsed || !place.contains(selection.anchorNode))) {
         drawn = next;
-        put(place, report.missing?.map(({ node, reason }) =>
-          h('p', { class: 'mark warn' }, `This report is incomplete: ${node} ${MISSING[reason] ?? reason}.`)), draw(report));
+        put(place, report.missing?.map(({ node, reason, failure }) =>
+          h('p', { class: 'mark warn' }, `This report is incomplete: ${node} ${failure ? 'could not respond: ' + failure : MISSING[reason] ?? reason}.`)), draw(report));
       }
     }
   }

@@ -1,7 +1,9 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.Topic;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.support.config.TimeFactor;
@@ -29,19 +31,14 @@ record SimulatedControlRequests(SharedContext shared, Timeline timeline, Executo
   }
 
   @Override
-  public CompletionStage<String> ask(NodeId peer, String topic, String document, int millis) {
-    CompletableFuture<String> response = new CompletableFuture<>();
-    long id =
-        shared
-            .peers()
-            .open(
-                (from, reply) ->
-                    response.complete(
-                        reply instanceof ControlMessage.ControlResponse sent
-                            ? sent.document()
-                            : null));
-    shared.peers().ask(peer, new ControlMessage.ControlRequest(id, topic, document), millis);
-    timeline.after(millis * 1_000_000L, () -> node.execute(() -> response.complete(null)));
+  public <Q, R> CompletionStage<ControlOutcome<R>> ask(
+      NodeId peer, Topic<Q, R> topic, Q request, int millis) {
+    String document = topic.request().encoder().apply(request);
+    CompletableFuture<ControlOutcome<R>> response = new CompletableFuture<>();
+    long id = shared.peers().open((from, reply) -> response.complete(topic.outcomeOf(reply)));
+    shared.peers().ask(peer, new ControlMessage.ControlRequest(id, topic.name(), document), millis);
+    timeline.after(
+        millis * 1_000_000L, () -> node.execute(() -> response.complete(topic.outcomeOf(null))));
     return response.whenComplete((any, failure) -> shared.peers().close(id));
   }
 }

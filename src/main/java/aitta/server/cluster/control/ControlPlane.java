@@ -1,7 +1,6 @@
 package aitta.server.cluster.control;
 
 import aitta.api.MissingNode;
-import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;
@@ -21,13 +20,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends administrative requests between nodes, as JSON documents with a topic. Handlers must not
- * block. They run slow work on their own threads, so that one topic never delays another.
+ * Sends administrative requests between nodes, each with a {@link Topic}. Handlers must not block.
+ * They run slow work on their own threads, so that one topic never delays another.
  */
 public final class ControlPlane implements ControlRequests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
@@ -45,13 +43,13 @@ public final class ControlPlane implements ControlRequests {
    * Registers the handler for a topic. All handlers must be registered before the first request
    * arrives.
    */
-  public void on(String topic, Function<String, CompletionStage<String>> answer) {
-    topics.put(topic, answer);
+  public <Q, R> void on(Topic<Q, R> topic, Function<Q, CompletionStage<R>> handler) {
+    topics.put(topic.name(), document -> topic.serve(document, handler));
   }
 
-  /** Registers a handler that runs on {@code executor}, and whose result is sent as JSON. */
-  public void on(String topic, Executor executor, Function<String, Object> answer) {
-    on(topic, sent -> CompletableFuture.supplyAsync(() -> Json.text(answer.apply(sent)), executor));
+  /** Registers a handler that runs on {@code executor}. */
+  public <Q, R> void on(Topic<Q, R> topic, Executor executor, Function<Q, R> handler) {
+    on(topic, request -> CompletableFuture.supplyAsync(() -> handler.apply(request), executor));
   }
 
   public void answer(
@@ -62,16 +60,24 @@ public final class ControlPlane implements ControlRequests {
       replyTo.tell(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.NOT_UNDERSTOOD, why));
       return;
     }
-    CompletableFuture.completedStage(ask.document())
-        .thenCompose(topic)
-        .thenAccept(
-            document -> replyTo.tell(new ControlMessage.ControlResponse(ask.id(), document)))
-        .exceptionally(
-            failure -> {
-              LOG.error(
-                  "The handler for the administrative request '{}' failed", ask.topic(), failure);
-              return null;
-            });
+    topic
+        .apply(ask.document())
+        .<PeerMessage.PeerResponse>thenApply(
+            document -> new ControlMessage.ControlResponse(ask.id(), document))
+        .exceptionally(failure -> refusal(ask, Stages.cause(failure)))
+        .thenAccept(replyTo::tell);
+  }
+
+  /**
+   * Logs a handler's failure, and returns a refusal that release 2.0.0 treats like a timeout. That
+   * release would read a new reason as {@code NOT_UNDERSTOOD}, and take this node for an older one.
+   */
+  private static PeerMessage.Refused refusal(ControlMessage.ControlRequest ask, Throwable failure) {
+    LOG.error("The handler for the administrative request '{}' failed", ask.topic(), failure);
+    String type = failure.getClass().getSimpleName(); // The message may be long or confidential.
+    return ask.refusal(
+        PeerMessage.Reason.INTERNAL_ERROR,
+        "the request '" + ask.topic() + "' threw " + type + " (see that node's log)");
   }
 
   @Override
@@ -90,19 +96,15 @@ public final class ControlPlane implements ControlRequests {
   }
 
   @Override
-  public CompletionStage<String> ask(NodeId node, String topic, String document, int millis) {
-    return ask(node, topic, document, millis, timeFactor);
+  public <Q, R> CompletionStage<ControlOutcome<R>> ask(
+      NodeId node, Topic<Q, R> topic, Q request, int millis) {
+    return ask(node, topic, request, millis, timeFactor);
   }
 
   /** Sends a request with another time factor, for a timeout that the client has chosen. */
-  public CompletionStage<String> ask(
-      NodeId node, String topic, String document, int millis, TimeFactor factor) {
-    return request(node, topic, document, millis, factor)
-        .thenApply(
-            reply ->
-                reply instanceof ControlMessage.ControlResponse response
-                    ? response.document()
-                    : null);
+  public <Q, R> CompletionStage<ControlOutcome<R>> ask(
+      NodeId node, Topic<Q, R> topic, Q request, int millis, TimeFactor factor) {
+    return request(node, topic, request, millis, factor).thenApply(topic::outcomeOf);
   }
 
   /**
@@ -111,33 +113,30 @@ public final class ControlPlane implements ControlRequests {
    * @param millis how long to wait for each node
    * @param executor parses the responses, and completes the stage
    */
-  public <T> CompletionStage<NodeResponses<T>> askAll(
-      String topic, String document, Class<T> type, int millis, Executor executor) {
-    return askEach(members(), topic, document, type, millis, executor);
+  public <Q, R> CompletionStage<NodeResponses<R>> askAll(
+      Topic<Q, R> topic, Q request, int millis, Executor executor) {
+    return askEach(members(), topic, request, millis, executor);
   }
 
   /** Like {@link #askAll}, for some of the members. */
-  public <T> CompletionStage<NodeResponses<T>> askEach(
-      Set<NodeId> nodes,
-      String topic,
-      String document,
-      Class<T> type,
-      int millis,
-      Executor executor) {
+  public <Q, R> CompletionStage<NodeResponses<R>> askEach(
+      Set<NodeId> nodes, Topic<Q, R> topic, Q request, int millis, Executor executor) {
+
     Set<NodeId> members = new TreeSet<>(nodes);
     List<NodeId> asked = members.stream().filter(this::isReachable).toList();
-    return Stages.fanOut(asked, node -> request(node, topic, document, millis, timeFactor))
+    return Stages.fanOut(asked, node -> request(node, topic, request, millis, timeFactor))
         .thenApplyAsync(
             responses -> {
-              SortedMap<String, T> byNode = new TreeMap<>();
+              SortedMap<String, R> byNode = new TreeMap<>();
               List<MissingNode> missing = new ArrayList<>();
               for (NodeId node : members) {
+                ControlOutcome<R> outcome = topic.outcomeOf(responses.get(node));
                 if (!asked.contains(node)) {
                   missing.add(new MissingNode(node.value(), MissingNode.Reason.UNREACHABLE));
-                } else if (responses.get(node) instanceof ControlMessage.ControlResponse sent) {
-                  byNode.put(node.value(), Json.parse(sent.document(), type));
+                } else if (outcome instanceof ControlOutcome.Responded<R> responded) {
+                  byNode.put(node.value(), responded.value());
                 } else {
-                  missing.add(new MissingNode(node.value(), reasonOf(responses.get(node))));
+                  missing.add(outcome.asMissing(node));
                 }
               }
               return new NodeResponses<>(byNode, missing);
@@ -145,16 +144,9 @@ public final class ControlPlane implements ControlRequests {
             executor);
   }
 
-  private static MissingNode.Reason reasonOf(PeerMessage.@Nullable PeerResponse response) {
-    return response instanceof PeerMessage.Refused refused
-            && refused.reason() == PeerMessage.Reason.NOT_UNDERSTOOD
-        ? MissingNode.Reason.OLD_VERSION
-        : MissingNode.Reason.NO_RESPONSE;
-  }
-
-  private CompletableFuture<PeerMessage.PeerResponse> request(
-      NodeId node, String topic, String document, int millis, TimeFactor factor) {
+  private <Q, R> CompletableFuture<PeerMessage.PeerResponse> request(
+      NodeId node, Topic<Q, R> topic, Q request, int millis, TimeFactor factor) {
     return new DilatedRequests(shared.peers(), shared.owners(), factor)
-        .request(node, id -> new ControlMessage.ControlRequest(id, topic, document), millis);
+        .request(node, id -> topic.message(id, request), millis);
   }
 }

@@ -4,7 +4,6 @@ import aitta.core.model.NodeId;
 import aitta.server.support.config.TimeFactor;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the nodes of the cluster and sends administrative requests to them. Implementations are
@@ -20,12 +19,7 @@ public interface ControlRequests {
     return TimeFactor.ONE;
   }
 
-  /**
-   * Sends a request to a node.
-   *
-   * @param document the request body, as JSON
-   * @return the JSON response, or null if the node refuses or does not respond within {@code
-   *     millis}
-   */
-  CompletionStage<@Nullable String> ask(NodeId node, String topic, String document, int millis);
+  /** Sends a request to a node, and waits at most {@code millis} for its response. */
+  <Q, R> CompletionStage<ControlOutcome<R>> ask(
+      NodeId node, Topic<Q, R> topic, Q request, int millis);
 }

@@ -1,10 +1,10 @@
 package aitta.server.cluster.control;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.control.Topic.Codec;
+import aitta.server.cluster.control.Topic.Empty;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.Phase;
-import aitta.server.cluster.peer.message.ControlMessage.ControlRequest;
-import aitta.server.cluster.peer.message.ControlMessage.ControlResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,7 +51,8 @@ public final class DiskWatch {
   private static final int SLOW_TICKS = 20;
 
   private static final int WITNESSES = 2;
-  private static final String PROBE = "probe-disk";
+  private static final Topic<Empty, Boolean> PROBE =
+      new Topic<>("probe-disk", Codec.empty("{}"), Codec.json(Boolean.class));
 
   private record Round(long id, long begunAt, Set<NodeId> finished) {}
 
@@ -73,7 +74,7 @@ public final class DiskWatch {
     this.peers = peers;
     this.control = control;
     this.disk = disk;
-    control.on(PROBE, any -> probeForPeer().thenApply(String::valueOf));
+    control.on(PROBE, any -> probeForPeer());
   }
 
   /** Advances the race without blocking. */
@@ -109,7 +110,7 @@ public final class DiskWatch {
     long id =
         peers.open(
             (from, reply) -> {
-              if (reply.equals(new ControlResponse(reply.id(), "true"))) {
+              if (PROBE.outcomeOf(reply).isResponse(true)) {
                 finished.add(from);
               }
             });
@@ -118,7 +119,7 @@ public final class DiskWatch {
     Collections.rotate(others, rotation);
     others.stream()
         .limit(WITNESSES)
-        .forEach(node -> peers.ask(node, new ControlRequest(id, PROBE, "{}"), 0));
+        .forEach(node -> peers.ask(node, PROBE.message(id, Empty.INSTANCE), 0));
   }
 
   private List<NodeId> others() {

@@ -1,14 +1,11 @@
 package aitta.server.cluster.control;
 
-import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.Phase;
 import aitta.server.cluster.peer.Phases;
-import aitta.server.cluster.peer.message.ControlMessage.ControlRequest;
-import aitta.server.cluster.peer.message.ControlMessage.ControlResponse;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +23,8 @@ public final class PhaseExchange {
   /** The time between two calls of {@link #tick}. */
   public static final Duration INTERVAL = Duration.ofMillis(500);
 
-  private static final String TOPIC = "phase";
+  private static final Topic<Announcement, Announcement> TOPIC =
+      Topic.json("phase", Announcement.class, Announcement.class);
 
   private record Announcement(String node, Phase phase) {}
 
@@ -49,8 +47,8 @@ public final class PhaseExchange {
 
     control.on(
         TOPIC,
-        document -> {
-          phases.noticedBy(learn(document)); // Requests go only to reachable peers.
+        received -> {
+          phases.noticedBy(learn(received)); // Requests go only to reachable peers.
           return CompletableFuture.completedStage(announcement());
         });
     phases.listen(
@@ -127,25 +125,24 @@ public final class PhaseExchange {
   }
 
   private void exchange(NodeId peer) {
-    peers.ask(peer, new ControlRequest(openRequestId(), TOPIC, announcement()), 0);
+    peers.ask(peer, TOPIC.message(openRequestId(), announcement()), 0);
   }
 
-  private String announcement() {
-    return Json.text(new Announcement(peers.self().value(), phases.own()));
+  private Announcement announcement() {
+    return new Announcement(peers.self().value(), phases.own());
   }
 
   private void onResponse(NodeId from, PeerMessage.PeerResponse response) {
-    if (response instanceof ControlResponse given) {
-      learn(given.document());
-    } else if (response instanceof PeerMessage.Refused refused
-        && refused.reason() == PeerMessage.Reason.NOT_UNDERSTOOD) {
+    ControlOutcome<Announcement> outcome = TOPIC.outcomeOf(response);
+    if (outcome instanceof ControlOutcome.Responded<Announcement> responded) {
+      learn(responded.value());
+    } else if (outcome instanceof ControlOutcome.Unsupported<Announcement>) {
       phases.set(from, Phase.SERVING); // Release 2.0.0 has no phases.
       phases.noticedBy(from);
     }
   }
 
-  private NodeId learn(String document) {
-    Announcement received = Json.parse(document, Announcement.class);
+  private NodeId learn(Announcement received) {
     NodeId sender = new NodeId(received.node());
     phases.set(sender, received.phase());
     return sender;

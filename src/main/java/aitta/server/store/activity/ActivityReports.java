@@ -3,11 +3,14 @@ package aitta.server.store.activity;
 import aitta.api.MetricsReport;
 import aitta.api.SlowReport;
 import aitta.api.TopReport;
-import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.control.NodeResponses;
+import aitta.server.cluster.control.Topic;
+import aitta.server.cluster.control.Topic.Codec;
+import aitta.server.cluster.control.Topic.Empty;
 import aitta.server.cluster.request.NodeReply;
 import java.time.Instant;
 import java.util.Collection;
@@ -21,9 +24,15 @@ import java.util.function.ToIntFunction;
 
 /** Reports the {@link Activity} and the metrics of all nodes. This class is thread-safe. */
 public final class ActivityReports {
-  private static final String TOP = "top";
-  private static final String SLOW = "slow";
-  private static final String METRICS = "metrics";
+  private static final Topic<TopReport.Order, TopReport> TOP =
+      new Topic<>(
+          "top",
+          new Codec<>(TopReport.Order::name, TopReport.Order::valueOf),
+          Codec.json(TopReport.class));
+  private static final Topic<Empty, SlowReport> SLOW =
+      new Topic<>("slow", Codec.empty(""), Codec.json(SlowReport.class));
+  private static final Topic<Integer, MetricsReport> METRICS =
+      Topic.json("metrics", Integer.class, MetricsReport.class);
   private static final int TIMEOUT_MILLIS = 3_000;
   private static final int METRICS_TIMEOUT_MILLIS = 4_000;
 
@@ -45,15 +54,15 @@ public final class ActivityReports {
       Executor executor) {
     this.control = control;
     this.executor = executor;
-    control.on(TOP, executor, order -> own.traffic().top(TopReport.Order.valueOf(order), rangeOf));
+    control.on(TOP, executor, order -> own.traffic().top(order, rangeOf));
     control.on(SLOW, executor, none -> new SlowReport(own.slow().entries(), List.of()));
-    control.on(METRICS, executor, count -> metrics.apply(Integer.parseInt(count)));
+    control.on(METRICS, executor, metrics::apply);
   }
 
   /** Returns the traffic of the whole cluster, with at most {@code limit} entries per list. */
   public CompletionStage<TopReport> top(TopReport.Order order, int limit) {
     return control
-        .askAll(TOP, order.name(), TopReport.class, TIMEOUT_MILLIS, executor)
+        .askAll(TOP, order, TIMEOUT_MILLIS, executor)
         .thenApply(nodes -> merge(nodes, order, limit));
   }
 
@@ -77,7 +86,7 @@ public final class ActivityReports {
   public CompletionStage<SlowReport> slow() {
     Comparator<SlowReport.Request> byTime = Comparator.comparing(one -> Instant.parse(one.time()));
     return control
-        .askAll(SLOW, "", SlowReport.class, TIMEOUT_MILLIS, executor)
+        .askAll(SLOW, Empty.INSTANCE, TIMEOUT_MILLIS, executor)
         .thenApply(
             nodes ->
                 new SlowReport(
@@ -91,12 +100,12 @@ public final class ActivityReports {
   /** Fetches the latest {@code count} samples of a node's metrics, for the console. */
   public CompletionStage<NodeReply<MetricsReport>> metrics(NodeId node, int count) {
     return control
-        .ask(node, METRICS, Integer.toString(count), METRICS_TIMEOUT_MILLIS)
+        .ask(node, METRICS, count, METRICS_TIMEOUT_MILLIS)
         .thenApply(
-            report ->
-                report == null
-                    ? new NodeReply.NotReady<>(
-                        "node " + node + " is not responding; try again later")
-                    : new NodeReply.Given<>(Json.parse(report, MetricsReport.class)));
+            outcome ->
+                outcome instanceof ControlOutcome.Responded<MetricsReport> report
+                    ? new NodeReply.Given<>(report.value())
+                    : new NodeReply.NotReady<>(
+                        "node " + outcome.asMissing(node) + "; try again later"));
   }
 }

@@ -2,12 +2,16 @@ package aitta.server.store.admin;
 
 import aitta.api.BucketProperty;
 import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
 import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.ListOutcome;
 import aitta.core.request.ListRequest;
 import aitta.core.request.ListRequest.Show;
+import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.Topic;
+import aitta.server.cluster.control.Topic.Codec;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketNotEmptyException;
 import aitta.server.cluster.settings.BucketProperties;
@@ -15,11 +19,13 @@ import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.support.concurrent.Stages;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +70,45 @@ public final class ConsistencyChange {
     UNKNOWN
   }
 
+  /** Whether a node may hold hints for a closed bucket. */
+  private enum Hints {
+    @JsonProperty("done")
+    NONE,
+    @JsonProperty("hinted")
+    SOME,
+    @JsonProperty("unconfirmed")
+    UNCONFIRMED
+  }
+
+  /**
+   * A node's stored settings for a bucket. The response is the receiver's resulting {@link Spread},
+   * which shows both whether the bucket is strong and whether all its keys hash to one range.
+   *
+   * @param receivers the nodes that were asked; empty from release 2.0.0
+   */
+  private record Shared(String bucket, SettingsTable settings, List<NodeId> receivers) {
+    static Topic<Shared, Optional<Spread>> topic(String name) {
+      return new Topic<>(
+          name,
+          new Codec<>(Shared::encode, Shared::decode),
+          Codec.json(Spread.class).optional("\"unconfirmed\""));
+    }
+
+    String encode() {
+      String table = Base64.getEncoder().encodeToString(settings.toBytes());
+      String names = receivers.stream().map(NodeId::value).collect(Collectors.joining(" "));
+      return String.join("\n", bucket, table, names).stripTrailing();
+    }
+
+    static Shared decode(String document) {
+      String[] lines = document.split("\n");
+      return new Shared(
+          lines[0],
+          SettingsTable.of(Base64.getDecoder().decode(lines[1])),
+          lines.length < 3 ? List.of() : Stream.of(lines[2].split(" ")).map(NodeId::new).toList());
+    }
+  }
+
   /** How long each step waits for responses from the other nodes. */
   public static final Duration STEP_TIMEOUT = Duration.ofSeconds(3);
 
@@ -73,12 +118,10 @@ public final class ConsistencyChange {
   private static final Executor AFTER_PAUSE =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
-  private static final String CLOSE = "mark-of-bucket";
-  private static final String SHARE = "entries-of-bucket";
-  private static final String HINTS = "hints-of-bucket";
-  private static final String DONE = "\"done\"";
-  private static final String HINTED = "\"hinted\"";
-  private static final String UNCONFIRMED = "\"unconfirmed\"";
+  private static final Topic<Shared, Optional<Spread>> CLOSE = Shared.topic("mark-of-bucket");
+  private static final Topic<Shared, Optional<Spread>> SHARE = Shared.topic("entries-of-bucket");
+  private static final Topic<String, Hints> HINTS =
+      new Topic<>("hints-of-bucket", Codec.TEXT, Codec.json(Hints.class));
   private static final String NOT_LISTED = "the bucket could not be listed completely";
   private static final String ANOTHER =
       "another consistency change of this bucket is still in progress";
@@ -123,17 +166,17 @@ public final class ConsistencyChange {
     plane.on(SHARE, this::onShared);
     plane.on(
         CLOSE,
-        document ->
-            onShared(document)
-                .thenApply(spread -> namesAllMembers(document) ? spread : UNCONFIRMED)
+        shared ->
+            onShared(shared)
+                .thenApply(spread -> spread.filter(any -> namesAllMembers(shared)))
                 .thenCompose(spread -> settled.get().thenApply(all -> spread)));
     // A node that has lost the marker with its disk may be serving the bucket again.
     plane.on(
         HINTS,
         bucket ->
             buckets.isClosed(bucket)
-                ? hints.apply(bucket).thenApply(may -> may ? HINTED : DONE)
-                : CompletableFuture.completedStage(UNCONFIRMED));
+                ? hints.apply(bucket).thenApply(may -> may ? Hints.SOME : Hints.NONE)
+                : CompletableFuture.completedStage(Hints.UNCONFIRMED));
   }
 
   /**
@@ -197,7 +240,7 @@ public final class ConsistencyChange {
         .thenCompose(
             unconfirmed ->
                 unconfirmed.isEmpty()
-                    ? broadcast(members(), HINTS, bucket, DONE)
+                    ? broadcast(members(), HINTS, bucket, Hints.NONE)
                         .thenCompose(hinted -> whileClosed(bucket, change, hinted))
                     : open(bucket, self)
                         .thenCompose(
@@ -205,7 +248,7 @@ public final class ConsistencyChange {
                                 notReady(
                                     "the nodes "
                                         + unconfirmed
-                                        + " did not respond, or know of a node that is joining")));
+                                        + " did not confirm, or know of a node that is joining")));
   }
 
   /**
@@ -215,7 +258,7 @@ public final class ConsistencyChange {
    * @param hinted the nodes that may hold hints with live versions of the bucket
    */
   private CompletionStage<NodeReply<BucketProperties>> whileClosed(
-      String bucket, BucketUpdate change, List<NodeId> hinted) {
+      String bucket, BucketUpdate change, List<String> hinted) {
     return keys(from -> pageWithRetry(bucket, from), bucket + '\0', MAX_PAGES)
         .thenCompose(
             keys -> {
@@ -249,7 +292,7 @@ public final class ConsistencyChange {
   }
 
   private static NodeReply<BucketProperties> opened(
-      BucketProperties properties, List<NodeId> unconfirmed) {
+      BucketProperties properties, List<String> unconfirmed) {
     return unconfirmed.isEmpty()
         ? new NodeReply.Given<>(properties)
         : new NodeReply.NotReady<>(
@@ -264,7 +307,7 @@ public final class ConsistencyChange {
    * periodically.
    */
   public CompletionStage<?> finishAbandoned() {
-    List<CompletableFuture<List<NodeId>>> ending = new ArrayList<>();
+    List<CompletableFuture<List<String>>> ending = new ArrayList<>();
     buckets
         .snapshot()
         .closed()
@@ -296,7 +339,7 @@ public final class ConsistencyChange {
    * Reopens a bucket if all nodes have persisted the same consistency. Returns the nodes that did
    * not confirm it.
    */
-  private CompletionStage<List<NodeId>> finish(String bucket, NodeId driver) {
+  private CompletionStage<List<String>> finish(String bucket, NodeId driver) {
     return share(SHARE, bucket)
         .thenCompose(
             unconfirmed ->
@@ -321,52 +364,36 @@ public final class ConsistencyChange {
    * @return the nodes that did not confirm persisting the settings, or that report a different
    *     consistency
    */
-  private CompletionStage<List<NodeId>> share(String topic, String bucket) {
+  private CompletionStage<List<String>> share(
+      Topic<Shared, Optional<Spread>> topic, String bucket) {
     List<NodeId> asked = members();
-    String names = asked.stream().map(NodeId::value).collect(Collectors.joining(" "));
     return buckets
         .merge(bucket, SettingsTable.EMPTY)
         .thenCompose(
-            own ->
-                broadcast(
-                    asked,
-                    topic,
-                    String.join(
-                        "\n", bucket, Base64.getEncoder().encodeToString(own.toBytes()), names),
-                    spreadIn(own, bucket)));
+            own -> broadcast(asked, topic, new Shared(bucket, own, asked), spreadIn(own, bucket)));
   }
 
   /**
    * Merges the bucket settings that another node sent with {@link #share}, and responds with the
    * bucket's resulting consistency.
    */
-  private CompletionStage<String> onShared(String document) {
-    String[] lines = document.split("\n");
+  private CompletionStage<Optional<Spread>> onShared(Shared shared) {
     return buckets
-        .merge(lines[0], SettingsTable.of(Base64.getDecoder().decode(lines[1])))
-        .thenApply(own -> spreadIn(own, lines[0]));
+        .merge(shared.bucket(), shared.settings())
+        .thenApply(own -> spreadIn(own, shared.bucket()));
   }
 
-  /**
-   * Returns whether a request of {@link #share} went to all members that this node knows. Release
-   * 2.0.0 does not name the receivers.
-   */
-  private boolean namesAllMembers(String document) {
-    String[] lines = document.split("\n");
-    return lines.length < 3
-        || Stream.of(lines[2].split(" ")).map(NodeId::new).toList().containsAll(members());
+  /** Returns whether a request of {@link #share} went to all members that this node knows. */
+  private boolean namesAllMembers(Shared shared) {
+    return shared.receivers().isEmpty() || shared.receivers().containsAll(members());
   }
 
   private List<NodeId> members() {
     return control.members().stream().sorted().toList();
   }
 
-  /**
-   * Returns the bucket's key placement ({@code Spread}) as a JSON string. That value tells both
-   * whether the bucket is strong and whether all its keys hash to one range.
-   */
-  private static String spreadIn(SettingsTable table, String bucket) {
-    return "\"" + BucketProperties.of(table.values(bucket)).spread() + "\"";
+  private static Optional<Spread> spreadIn(SettingsTable table, String bucket) {
+    return Optional.of(BucketProperties.of(table.values(bucket)).spread());
   }
 
   /**
@@ -432,13 +459,23 @@ public final class ConsistencyChange {
                 .formatted(BucketProperty.CONSISTENCY.label(), obstacle)));
   }
 
-  /** Sends a request to some nodes, and returns those that did not send the expected response. */
-  private CompletionStage<List<NodeId>> broadcast(
-      List<NodeId> asked, String topic, String document, String expected) {
+  /** Sends a request to some nodes, and names those that did not send the expected response. */
+  private <Q, R> CompletionStage<List<String>> broadcast(
+      List<NodeId> asked, Topic<Q, R> topic, Q request, R expected) {
     int millis = (int) stepTimeout.toMillis();
 
-    return Stages.fanOut(asked, node -> control.ask(node, topic, document, millis))
+    return Stages.fanOut(asked, node -> control.ask(node, topic, request, millis))
         .thenApply(
-            answers -> asked.stream().filter(node -> !expected.equals(answers.get(node))).toList());
+            outcomes ->
+                outcomes.entrySet().stream()
+                    .filter(one -> !one.getValue().isResponse(expected))
+                    .map(one -> describe(one.getKey(), one.getValue()))
+                    .toList());
+  }
+
+  private static String describe(NodeId node, ControlOutcome<?> outcome) {
+    return outcome instanceof ControlOutcome.Failed<?>
+        ? outcome.asMissing(node).toString()
+        : node.value();
   }
 }

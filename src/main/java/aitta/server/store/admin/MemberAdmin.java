@@ -2,14 +2,15 @@ package aitta.server.store.admin;
 
 import aitta.api.ClusterReport;
 import aitta.api.MovePlan;
-import aitta.api.text.Json;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.Moves;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingEntry;
+import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.Topic;
 import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
@@ -39,7 +40,8 @@ public record MemberAdmin(
     ControlRequests control,
     ActorSystem<?> system) {
   /** The topic of {@link #cancelOwnLeave}. */
-  public static final String CANCEL_TOPIC = "cancel-leave";
+  public static final Topic<Integer, Boolean> CANCEL_TOPIC =
+      Topic.json("cancel-leave", Integer.class, Boolean.class);
 
   private static final int CANCEL_TIMEOUT_MILLIS = 5_000;
   private static final Logger LOG = LoggerFactory.getLogger(MemberAdmin.class);
@@ -135,11 +137,14 @@ public record MemberAdmin(
             + node
             + " has not confirmed that it stays. If `aitta status` still lists it, make sure that it is running and try again";
     return control
-        .ask(node, CANCEL_TOPIC, Json.text(leave.version()), CANCEL_TIMEOUT_MILLIS)
+        .ask(node, CANCEL_TOPIC, leave.version(), CANCEL_TIMEOUT_MILLIS)
         .thenCompose(
             stays ->
-                !Boolean.parseBoolean(stays)
-                    ? conflict(unconfirmed)
+                !stays.isResponse(true)
+                    ? conflict(
+                        stays instanceof ControlOutcome.Failed<Boolean>
+                            ? "node " + stays.asMissing(node) + "; it may still be leaving"
+                            : unconfirmed)
                     : change(new RingChange.CancelLeaving(node, leave.version()))
                         .thenApply(
                             kept ->
@@ -154,11 +159,11 @@ public record MemberAdmin(
   }
 
   /** Cancels this node's leave with the given entry version, and returns whether the node stays. */
-  public CompletionStage<String> cancelOwnLeave(String version) {
+  public CompletionStage<Boolean> cancelOwnLeave(int version) {
     NodeId self = views.get().self();
     LOG.info("This node was asked to cancel its leave");
-    return change(new RingChange.CancelLeaving(self, Json.parse(version, Integer.class)))
-        .thenApply(kept -> Json.text(isStaying(kept.ring(), self)));
+    return change(new RingChange.CancelLeaving(self, version))
+        .thenApply(kept -> isStaying(kept.ring(), self));
   }
 
   private static boolean isStaying(Ring ring, NodeId node) {

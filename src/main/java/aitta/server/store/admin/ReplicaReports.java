@@ -3,10 +3,12 @@ package aitta.server.store.admin;
 import aitta.api.LeaderReport;
 import aitta.api.MissingNode;
 import aitta.api.StopReport;
-import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.server.cluster.control.ControlPlane;
+import aitta.server.cluster.control.Topic;
+import aitta.server.cluster.control.Topic.Codec;
+import aitta.server.cluster.control.Topic.Empty;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.peer.Phase;
 import aitta.server.eventual.ReplicaRouter;
@@ -20,7 +22,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,9 +50,12 @@ public record ReplicaReports(
       Predicate<NodeId> isDirect,
       StopReservation reservation) {}
 
-  private static final String TOPIC = "replicas";
-  private static final String RESERVE_TOPIC = "reserve-stop";
-  private static final String CANCEL_TOPIC = "cancel-stop";
+  private static final Topic<String, NodeReplicas> TOPIC =
+      new Topic<>("replicas", Codec.TEXT, Codec.json(NodeReplicas.class));
+  static final Topic<Empty, StopReport> RESERVE_TOPIC =
+      new Topic<>("reserve-stop", Codec.empty(""), Codec.json(StopReport.class));
+  private static final Topic<Empty, Empty> CANCEL_TOPIC =
+      new Topic<>("cancel-stop", Codec.empty(""), Codec.empty("{}"));
   private static final int MAX_NAMED_KEYS = 100;
   private static final int NODE_TIMEOUT_MILLIS = 1_800;
   private static final int RESERVE_TIMEOUT_MILLIS = 7_000; // covers three surveys
@@ -67,13 +71,12 @@ public record ReplicaReports(
    */
   public ReplicaReports {
     control.on(TOPIC, this::ofThisNode);
-    control.on(
-        RESERVE_TOPIC, request -> survey().thenCompose(this::reserveOwnStop).thenApply(Json::text));
+    control.on(RESERVE_TOPIC, request -> survey().thenCompose(this::reserveOwnStop));
     control.on(
         CANCEL_TOPIC,
         request -> {
           local.reservation().cancel();
-          return CompletableFuture.completedStage("{}");
+          return CompletableFuture.completedStage(Empty.INSTANCE);
         });
   }
 
@@ -106,8 +109,7 @@ public record ReplicaReports(
         .askEach(
             Set.of(new NodeId(node)),
             RESERVE_TOPIC,
-            "",
-            StopReport.class,
+            Empty.INSTANCE,
             RESERVE_TIMEOUT_MILLIS,
             executor)
         .thenCompose(
@@ -122,7 +124,7 @@ public record ReplicaReports(
   private CompletionStage<StopReport> checkWithoutReservation(MissingNode target) {
     if (target.reason() == MissingNode.Reason.NO_RESPONSE) {
       return CompletableFuture.completedStage(
-          StopReservation.refusal(target.node(), "did not respond in time", List.of(target)));
+          StopReservation.refusal(target.node(), target.toString(), List.of(target)));
     }
     return okToStop(target.node())
         .thenApply(
@@ -150,8 +152,8 @@ public record ReplicaReports(
   /** Cancels a node's reservation, and returns whether the node has confirmed that. */
   CompletionStage<Boolean> cancelStop(String node) {
     return control
-        .ask(new NodeId(node), CANCEL_TOPIC, "", NODE_TIMEOUT_MILLIS)
-        .thenApply(Objects::nonNull);
+        .ask(new NodeId(node), CANCEL_TOPIC, Empty.INSTANCE, NODE_TIMEOUT_MILLIS)
+        .thenApply(outcome -> outcome.isResponse(Empty.INSTANCE));
   }
 
   CompletionStage<ReplicaSurvey> survey() {
@@ -160,7 +162,7 @@ public record ReplicaReports(
 
   private CompletionStage<ReplicaSurvey> surveyFor(String claimant) {
     return control
-        .askAll(TOPIC, claimant, NodeReplicas.class, NODE_TIMEOUT_MILLIS, executor)
+        .askAll(TOPIC, claimant, NODE_TIMEOUT_MILLIS, executor)
         .thenApply(
             nodes ->
                 new ReplicaSurvey(
@@ -168,7 +170,7 @@ public record ReplicaReports(
                     nodes));
   }
 
-  private CompletionStage<String> ofThisNode(String claimant) {
+  private CompletionStage<NodeReplicas> ofThisNode(String claimant) {
     return local
         .logs()
         .progress(control.timeFactor().dilate(REPLICA_TIMEOUT))
@@ -182,15 +184,14 @@ public record ReplicaReports(
                       .map(NodeId::value)
                       .toList();
               String problem = problem();
-              return Json.text(
-                  new NodeReplicas(
-                      problem == null ? local.reservation().respondTo(claimant) : problem,
-                      hintTargets(hints),
-                      caughtUp(),
-                      raft,
-                      blocked,
-                      unreadable(),
-                      unlinked));
+              return new NodeReplicas(
+                  problem == null ? local.reservation().respondTo(claimant) : problem,
+                  hintTargets(hints),
+                  caughtUp(),
+                  raft,
+                  blocked,
+                  unreadable(),
+                  unlinked);
             },
             executor);
   }

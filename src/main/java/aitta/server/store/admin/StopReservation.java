@@ -45,7 +45,7 @@ public final class StopReservation {
 
   private synchronized StopReport decide(Object claim, StopReport report) {
     if (!withdraw(claim)) {
-      return refusal(self, "has yielded to a concurrent request", report.missing());
+      return refusal(self, self + " has yielded to a concurrent request", report.missing());
     }
     isGranted |= report.ok();
     return report;
@@ -76,7 +76,6 @@ public final class StopReservation {
   }
 
   static StopReport refusal(String node, String why, List<MissingNode> missing) {
-    return new StopReport(
-        node, false, List.of(new StopReport.Obstacle(List.of(), node + " " + why)), missing);
+    return new StopReport(node, false, List.of(new StopReport.Obstacle(List.of(), why)), missing);
   }
 }

@@ -6,11 +6,14 @@ import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
 import aitta.api.text.BackupName;
-import aitta.api.text.Json;
 import aitta.api.wire.BackupList;
 import aitta.core.model.ExplainedFailure;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.Topic;
+import aitta.server.cluster.control.Topic.Codec;
+import aitta.server.cluster.control.Topic.Empty;
 import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.continuous.StoredShare;
 import aitta.server.store.backup.format.TimeSpan;
@@ -52,7 +55,8 @@ final class BackupCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCatalog.class);
 
   /** The control-plane topic of the request for one node's backups. */
-  static final String TOPIC = "backup-list";
+  static final Topic<Empty, Listing> TOPIC =
+      new Topic<>("backup-list", Codec.empty("{}"), Codec.json(Listing.class));
 
   static final int MAX_BACKUPS = 50;
   static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -82,11 +86,12 @@ final class BackupCatalog {
   private final NodeBackup full;
   private final ContinuousBackup continuous;
   private final Supplier<@Nullable BackupSchedule> schedules;
-  private final Function<Supplier<String>, CompletionStage<String>> threads;
+  private final Function<Supplier<Listing>, CompletionStage<Listing>> threads;
   private final Clock clock;
   private final TimeFactor timeFactor;
   // The latest listing of this node's folder, and its deadline. This object's monitor guards both.
-  private CompletableFuture<String> listing = CompletableFuture.completedFuture("");
+  private CompletableFuture<Listing> listing =
+      CompletableFuture.completedFuture(new Listing(List.of(), null));
   private Instant deadline = Instant.MIN;
   private volatile Instant reusableUntil = Instant.MIN;
 
@@ -101,7 +106,7 @@ final class BackupCatalog {
       NodeBackup full,
       ContinuousBackup continuous,
       Supplier<@Nullable BackupSchedule> schedules,
-      Function<Supplier<String>, CompletionStage<String>> threads,
+      Function<Supplier<Listing>, CompletionStage<Listing>> threads,
       Clock clock,
       TimeFactor timeFactor) {
     this.root = root;
@@ -119,20 +124,19 @@ final class BackupCatalog {
    * console that polls a hanging folder blocks only one of the threads that backups need. A storage
    * that is too slow for every request is still listed, but with a delay.
    */
-  synchronized CompletionStage<String> respond() {
+  synchronized CompletionStage<Listing> respond() {
     Instant now = clock.instant();
     if (listing.isDone() && now.isAfter(reusableUntil)) {
       Instant due = now.plus(timeFactor.dilate(TIMEOUT));
       deadline = due;
       listing = threads.apply(() -> readFolder(due)).toCompletableFuture();
     } else if (!listing.isDone() && now.isAfter(deadline)) {
-      return CompletableFuture.completedStage(
-          Json.text(new Listing(null, NodeBackup.notResponding(root))));
+      return CompletableFuture.completedStage(new Listing(null, NodeBackup.notResponding(root)));
     }
     return listing;
   }
 
-  private String readFolder(Instant due) {
+  private Listing readFolder(Instant due) {
     Listing found;
     try {
       found = new Listing(shares(), null);
@@ -141,7 +145,7 @@ final class BackupCatalog {
     }
     Instant now = clock.instant();
     reusableUntil = now.isAfter(due) ? now.plus(LATE_RESULT_LIFETIME) : Instant.MIN;
-    return Json.text(found);
+    return found;
   }
 
   private List<Share> shares() throws IOException {
@@ -212,18 +216,23 @@ final class BackupCatalog {
   static CompletionStage<BackupList> list(ControlRequests nodes) {
     Set<NodeId> members = new TreeSet<>(nodes.members());
     List<NodeId> asked = members.stream().filter(nodes::isReachable).toList();
-    return Stages.fanOut(asked, node -> nodes.ask(node, TOPIC, "{}", (int) TIMEOUT.toMillis()))
-        .thenApply(documents -> merge(members, documents));
+    return Stages.fanOut(
+            asked, node -> nodes.ask(node, TOPIC, Empty.INSTANCE, (int) TIMEOUT.toMillis()))
+        .thenApply(outcomes -> merge(members, outcomes));
   }
 
-  private static BackupList merge(Set<NodeId> members, Map<NodeId, String> documents) {
+  private static BackupList merge(
+      Set<NodeId> members, Map<NodeId, ControlOutcome<Listing>> outcomes) {
     Set<String> listed = new TreeSet<>();
     List<BackupReport.Node> unlisted = new ArrayList<>();
     Map<String, List<Share>> byName = new TreeMap<>();
     for (NodeId member : members) {
-      String document = documents.get(member);
-      Listing listing = document == null ? null : Json.parse(document, Listing.class);
-      if (listing == null) {
+      ControlOutcome<Listing> outcome = outcomes.get(member);
+      Listing listing =
+          outcome instanceof ControlOutcome.Responded<Listing> sent ? sent.value() : null;
+      if (outcome instanceof ControlOutcome.Failed<Listing> failed) {
+        unlisted.add(withoutFiles(member.value(), State.FAILED, failed.detail()));
+      } else if (listing == null) {
         unlisted.add(withoutFiles(member.value(), State.UNREACHABLE, null));
       } else if (listing.shares() == null) {
         unlisted.add(withoutFiles(member.value(), State.FAILED, listing.failure()));

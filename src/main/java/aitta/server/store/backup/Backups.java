@@ -15,6 +15,9 @@ import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.full.BackupSteps;
+import aitta.server.store.backup.full.BackupSteps.Action;
+import aitta.server.store.backup.full.BackupSteps.Step;
+import aitta.server.store.backup.full.BackupSteps.StepResponse;
 import aitta.server.store.backup.full.BackupThreads;
 import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.restore.RestoreBatch;
@@ -30,6 +33,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
@@ -86,7 +90,9 @@ public final class Backups {
         new BackupCoordinator(
             control,
             (wait, look) -> system.scheduler().scheduleOnce(wait, look, system.executionContext()));
-    BackupSteps.TOPICS.forEach(topic -> control.on(topic, document -> runStep(topic, document)));
+    for (Action action : Action.values()) {
+      control.on(action.topic(), step -> runStep(action, step));
+    }
     BackupCatalog catalog =
         new BackupCatalog(
             root,
@@ -94,13 +100,13 @@ public final class Backups {
             backup,
             continuous,
             schedules,
-            threads::submit,
+            task -> threads.submit(task, why -> new BackupCatalog.Listing(null, why)),
             clock,
             control.timeFactor());
-    control.on(BackupCatalog.TOPIC, document -> catalog.respond());
+    control.on(BackupCatalog.TOPIC, none -> catalog.respond());
     control.on(
         RestoreIntake.SECRETS,
-        document -> storeSecrets(system, node.keeper(), document, control.timeFactor()));
+        secrets -> storeSecrets(system, node.keeper(), secrets, control.timeFactor()));
   }
 
   /**
@@ -122,12 +128,15 @@ public final class Backups {
     backup.close();
   }
 
-  private CompletionStage<String> runStep(String topic, String document) {
-    if (!isStarted && !topic.equals(BackupSteps.REPORT)) {
-      return CompletableFuture.completedStage(BackupSteps.starting());
+  private CompletionStage<StepResponse> runStep(Action action, Step step) {
+    if (!isStarted && action != Action.REPORT) {
+      return CompletableFuture.completedStage(
+          BackupSteps.failed("the node is still starting; try again in a moment"));
     }
-    var response = threads.submit(() -> BackupSteps.execute(backup, this::status, topic, document));
-    return BackupSteps.inTime(response, backup, topic, document, control.timeFactor());
+    var response =
+        threads.submit(
+            () -> BackupSteps.execute(backup, this::status, action, step), BackupSteps::failed);
+    return BackupSteps.inTime(response, backup, action, step, control.timeFactor());
   }
 
   /**
@@ -152,27 +161,20 @@ public final class Backups {
    * Stores another cluster's secrets, so that this node accepts the context tokens of restored
    * keys. Never blocks.
    *
-   * @return an empty JSON object once the secrets are on disk, or otherwise the reason for the
-   *     failure
+   * @return an empty result once the secrets are on disk, or otherwise the reason for the failure
    */
-  public static CompletionStage<String> storeSecrets(
+  public static CompletionStage<Optional<String>> storeSecrets(
       ActorSystem<?> system,
       ActorRef<RingKeeper.Command> keeper,
-      String document,
+      RestoreIntake.Secrets request,
       TimeFactor factor) {
-    List<byte[]> secrets;
-    try {
-      secrets = BackupSteps.read(document, RestoreIntake.Secrets.class).secrets();
-    } catch (IOException e) {
-      return CompletableFuture.completedStage(e.toString());
-    }
     return AskPattern.<RingKeeper.Command, String>ask(
             keeper,
-            replyTo -> new RingKeeper.AddSecrets(secrets, replyTo),
+            replyTo -> new RingKeeper.AddSecrets(request.secrets(), replyTo),
             factor.dilate(KEEPER_TIMEOUT),
             system.scheduler())
-        .thenApply(problem -> problem.isEmpty() ? "{}" : problem)
-        .exceptionally(Throwable::toString);
+        .exceptionally(Throwable::toString)
+        .thenApply(problem -> problem.isEmpty() ? Optional.empty() : Optional.of(problem));
   }
 
   private NodeBackup.@Nullable Status status(String name) throws IOException {

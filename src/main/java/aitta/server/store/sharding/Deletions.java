@@ -1,9 +1,11 @@
 package aitta.server.store.sharding;
 
 import aitta.api.DeletionReport;
-import aitta.api.text.Json;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.Topic;
+import aitta.server.cluster.control.Topic.Codec;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.store.sharding.DeletionDispatcher.Found;
 import aitta.server.support.clock.NodeClock;
@@ -36,7 +38,8 @@ public record Deletions(
    * The control-plane topic under which a node serves the reports of the deletions that it has
    * accepted.
    */
-  public static final String TOPIC = "deletion";
+  public static final Topic<String, Optional<Found>> TOPIC =
+      new Topic<>("deletion", Codec.TEXT, Codec.json(Found.class).optional("{}"));
 
   /**
    * The time within which the methods of this class complete. A deletion either starts well within
@@ -46,9 +49,6 @@ public record Deletions(
 
   private static final Duration START_WITHIN = Duration.ofSeconds(3);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
-
-  /** The response under {@link #TOPIC} for an unknown id. */
-  private static final String NOT_FOUND = "{}";
 
   /**
    * Starts a deletion; see {@link DeletionJob} for the parameters.
@@ -104,12 +104,13 @@ public record Deletions(
                             found -> ofShardedJob(sharesEntities && response.isPresent(), found)));
   }
 
-  private static NodeReply<DeletionReport> ofLocalJob(NodeId origin, NodeReply<Found> reply) {
-    if (reply instanceof NodeReply.Given<Found> given) {
-      return new NodeReply.Given<>(given.value() == null ? null : given.value().report());
+  private static NodeReply<DeletionReport> ofLocalJob(
+      NodeId origin, ControlOutcome<Optional<Found>> reply) {
+    if (reply instanceof ControlOutcome.Responded<Optional<Found>> given) {
+      return new NodeReply.Given<>(given.value().map(Found::report).orElse(null));
     }
     return new NodeReply.NotReady<>(
-        "node " + origin + ", which runs this deletion, is not responding; try again later");
+        "node " + reply.asMissing(origin) + "; it runs this deletion, so try again later");
   }
 
   /**
@@ -120,8 +121,11 @@ public record Deletions(
    *     respond
    */
   private static NodeReply<DeletionReport> ofShardedJob(
-      boolean entityIsEmpty, NodeReply<Found> reply) {
-    Found found = reply instanceof NodeReply.Given<Found> given ? given.value() : null;
+      boolean entityIsEmpty, ControlOutcome<Optional<Found>> reply) {
+    Found found =
+        reply instanceof ControlOutcome.Responded<Optional<Found>> given
+            ? given.value().orElse(null)
+            : null;
     if (entityIsEmpty && found == null) {
       return new NodeReply.Given<>(null);
     }
@@ -147,25 +151,17 @@ public record Deletions(
         .handle((response, timeout) -> Optional.ofNullable(response));
   }
 
-  private CompletionStage<NodeReply<Found>> askOrigin(NodeId origin, String id) {
-    return nodes
-        .ask(origin, TOPIC, id, (int) LOOKUP_TIMEOUT.toMillis())
-        .thenApply(
-            json ->
-                json == null
-                    ? new NodeReply.NotReady<>("no response")
-                    : new NodeReply.Given<>(
-                        json.equals(NOT_FOUND) ? null : Json.parse(json, Found.class)));
+  private CompletionStage<ControlOutcome<Optional<Found>>> askOrigin(NodeId origin, String id) {
+    return nodes.ask(origin, TOPIC, id, (int) LOOKUP_TIMEOUT.toMillis());
   }
 
   /** Serves a request under {@link #TOPIC}. */
-  public CompletionStage<String> serve(String id) {
+  public CompletionStage<Optional<Found>> serve(String id) {
     return Stages.<Optional<Found>>direct(
-            AskPattern.ask(
-                dispatcher,
-                replyTo -> new DeletionDispatcher.Find(id, replyTo),
-                nodes.timeFactor().dilate(LOOKUP_TIMEOUT),
-                scheduler))
-        .thenApply(found -> found.map(Json::text).orElse(NOT_FOUND));
+        AskPattern.ask(
+            dispatcher,
+            replyTo -> new DeletionDispatcher.Find(id, replyTo),
+            nodes.timeFactor().dilate(LOOKUP_TIMEOUT),
+            scheduler));
   }
 }

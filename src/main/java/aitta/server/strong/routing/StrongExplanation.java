@@ -1,13 +1,14 @@
 package aitta.server.strong.routing;
 
-import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlPlane;
+import aitta.server.cluster.control.Topic;
 import aitta.server.cluster.engine.ReplicaView;
 import aitta.server.cluster.request.ExplainedReplica;
 import aitta.server.strong.table.RaftTables;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * lagging follower reports an older version, which ordinary reads never return.
  */
 public final class StrongExplanation {
-  private static final String TOPIC = "held-object";
+  private static final Topic<CopyRequest, CopyResponse> TOPIC =
+      Topic.json("held-object", CopyRequest.class, CopyResponse.class);
 
   /** The JSON request that asks an owner for its local copy. */
   private record CopyRequest(int range, String bucket, byte[] name) {}
@@ -41,18 +43,14 @@ public final class StrongExplanation {
    */
   public StrongExplanation(ControlPlane control, RaftTables tables, Executor blocking) {
     this.control = control;
-    control.on(
-        TOPIC,
-        document ->
-            CompletableFuture.supplyAsync(
-                () -> answer(tables, Json.parse(document, CopyRequest.class)), blocking));
+    control.on(TOPIC, blocking, asked -> answer(tables, asked));
   }
 
-  private static String answer(RaftTables tables, CopyRequest asked) {
+  private static CopyResponse answer(RaftTables tables, CopyRequest asked) {
     try (ReplicaView view = tables.view(asked.range(), new byte[0], null)) {
       Siblings held =
           SavedObjects.find(new SnapshotRows(view.rows()), new Key(asked.bucket(), asked.name()));
-      return Json.text(new CopyResponse(SiblingsFormat.encode(held), view.isAuthoritative()));
+      return new CopyResponse(SiblingsFormat.encode(held), view.isAuthoritative());
     }
   }
 
@@ -61,18 +59,19 @@ public final class StrongExplanation {
    * reported with null siblings.
    */
   public CompletableFuture<List<ExplainedReplica>> of(Route route, Key key, int timeoutMillis) {
-    String asked = Json.text(new CopyRequest(route.range(), key.bucket(), key.name()));
+    CopyRequest asked = new CopyRequest(route.range(), key.bucket(), key.name());
     List<NodeId> up = route.owners().stream().filter(route.reachable()::contains).toList();
     return Stages.fanOut(
             up, owner -> control.ask(owner, TOPIC, asked, timeoutMillis, TimeFactor.ONE))
         .thenApply(all -> route.owners().stream().map(one -> replica(one, all.get(one))).toList());
   }
 
-  private static ExplainedReplica replica(NodeId owner, @Nullable String document) {
-    if (document == null) {
+  private static ExplainedReplica replica(
+      NodeId owner, @Nullable ControlOutcome<CopyResponse> outcome) {
+    if (!(outcome instanceof ControlOutcome.Responded<CopyResponse> responded)) {
       return new ExplainedReplica(owner, true, null, true);
     }
-    CopyResponse held = Json.parse(document, CopyResponse.class);
+    CopyResponse held = responded.value();
     return new ExplainedReplica(
         owner, true, SiblingsFormat.decode(held.siblings()), held.isWhole());
   }

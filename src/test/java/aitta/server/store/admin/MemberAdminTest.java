@@ -12,7 +12,7 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.NodeContext;
-import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.EncodedRequests;
 import aitta.server.cluster.handoff.Decommission;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.RingKeeper;
@@ -70,7 +70,7 @@ class MemberAdminTest {
   private final MemberAdmin admin =
       new MemberAdmin(this::view, reports, keeper.ref(), new OnlyN1Responds(), kit.system());
 
-  private final class OnlyN1Responds implements ControlRequests {
+  private final class OnlyN1Responds implements EncodedRequests {
     @Override
     public Set<NodeId> members() {
       return ring.members().keySet();
@@ -87,9 +87,9 @@ class MemberAdminTest {
     }
 
     @Override
-    public CompletionStage<String> ask(NodeId node, String topic, String document, int millis) {
+    public CompletionStage<String> send(NodeId node, String topic, String document, int millis) {
       return isReachable(node)
-          ? admin.cancelOwnLeave(document)
+          ? MemberAdmin.CANCEL_TOPIC.serve(document, admin::cancelOwnLeave)
           : CompletableFuture.completedFuture(null);
     }
   }

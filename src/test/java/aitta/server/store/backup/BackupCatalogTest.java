@@ -12,7 +12,7 @@ import aitta.core.model.NodeId;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
-import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.EncodedRequests;
 import aitta.server.store.backup.continuous.BaseFile;
 import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.format.NodeIdentity;
@@ -54,7 +54,7 @@ class BackupCatalogTest {
   private Member n1;
   private Member n2;
 
-  private final class Network implements ControlRequests {
+  private final class Network implements EncodedRequests {
     @Override
     public Set<NodeId> members() {
       return members.keySet();
@@ -66,8 +66,8 @@ class BackupCatalogTest {
     }
 
     @Override
-    public CompletionStage<String> ask(NodeId node, String topic, String document, int millis) {
-      return members.get(node).catalog().respond();
+    public CompletionStage<String> send(NodeId node, String topic, String document, int millis) {
+      return BackupCatalog.TOPIC.serve(document, none -> members.get(node).catalog().respond());
     }
   }
 

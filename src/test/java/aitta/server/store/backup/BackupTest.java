@@ -23,6 +23,9 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.continuous.BaseFile;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.full.BackupSteps;
+import aitta.server.store.backup.full.BackupSteps.Action;
+import aitta.server.store.backup.full.BackupSteps.Step;
+import aitta.server.store.backup.full.BackupSteps.StepResponse;
 import aitta.server.store.backup.full.BackupThreads;
 import aitta.server.store.backup.restore.SavedCluster;
 import aitta.server.store.backup.storage.Directories;
@@ -315,9 +318,9 @@ class BackupTest {
     try (SavedNode node = new SavedNode(home, store, "n3", clock)) {
       node.save("monday", "n3");
       store.faults().beforeRequest = recovery::join;
-      CompletableFuture<String> finished = ask(node, BackupSteps.REPORT, "monday");
-      CompletableFuture<String> unknown = ask(node, BackupSteps.REPORT, "sunday");
-      CompletableFuture<String> prepared = ask(node, BackupSteps.PREPARE, "tuesday");
+      CompletableFuture<String> finished = ask(node, Action.REPORT, "monday");
+      CompletableFuture<String> unknown = ask(node, Action.REPORT, "sunday");
+      CompletableFuture<String> prepared = ask(node, Action.PREPARE, "tuesday");
 
       assertThat(finished.join()).contains("\"done\"");
       assertThat(unknown.join()).contains("is not responding");
@@ -332,12 +335,15 @@ class BackupTest {
     }
   }
 
-  private static CompletableFuture<String> ask(SavedNode node, String topic, String name) {
-    String step = Json.text(Map.of("name", name));
-    CompletionStage<String> response =
+  private static CompletableFuture<String> ask(SavedNode node, Action action, String name) {
+    Step step = new Step(name, null, null);
+    CompletionStage<StepResponse> response =
         new BackupThreads()
-            .submit(() -> BackupSteps.execute(node.backup, node.backup::status, topic, step));
-    return BackupSteps.inTime(response, node.backup, topic, step, TimeFactor.ONE)
+            .submit(
+                () -> BackupSteps.execute(node.backup, node.backup::status, action, step),
+                BackupSteps::failed);
+    return BackupSteps.inTime(response, node.backup, action, step, TimeFactor.ONE)
+        .thenApply(Json::text)
         .toCompletableFuture();
   }
 

@@ -6,7 +6,7 @@ import aitta.VirtualTime;
 import aitta.api.DeletionReport;
 import aitta.api.DeletionReport.State;
 import aitta.core.model.NodeId;
-import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.EncodedRequests;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
@@ -65,7 +65,7 @@ class DeletionsTest {
           origin -> originIsOutsider,
           kit.scheduler());
 
-  private final class Origin implements ControlRequests {
+  private final class Origin implements EncodedRequests {
     @Override
     public Set<NodeId> members() {
       return Set.of(new NodeId("n1"));
@@ -77,8 +77,10 @@ class DeletionsTest {
     }
 
     @Override
-    public CompletionStage<String> ask(NodeId node, String topic, String id, int millis) {
-      return isReachable(node) ? deletions.serve(id) : CompletableFuture.completedStage(null);
+    public CompletionStage<String> send(NodeId node, String topic, String id, int millis) {
+      return isReachable(node)
+          ? Deletions.TOPIC.serve(id, deletions::serve)
+          : CompletableFuture.completedStage(null);
     }
   }
 

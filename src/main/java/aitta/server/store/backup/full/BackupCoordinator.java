@@ -2,13 +2,13 @@ package aitta.server.store.backup.full;
 
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
-import aitta.api.text.Json;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlRequests;
+import aitta.server.store.backup.full.BackupSteps.Action;
 import aitta.server.store.backup.full.BackupSteps.Step;
 import aitta.server.store.backup.full.BackupSteps.StepResponse;
 import aitta.server.support.concurrent.Stages;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -63,8 +63,7 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
    */
   public CompletionStage<Started> begin(String name) {
     Set<NodeId> members = new TreeSet<>(nodes.members());
-    return askAll(
-            reachable(members), BackupSteps.PREPARE, new Step(name, null, null), PREPARE_MILLIS)
+    return askAll(reachable(members), Action.PREPARE, new Step(name, null, null), PREPARE_MILLIS)
         .thenCompose(
             result -> {
               List<NodeId> ready = nodesWhere(result, StepResponse.DONE::equals);
@@ -93,7 +92,7 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
   }
 
   private void run(String name, Set<NodeId> members, List<NodeId> ready) {
-    checkpoint(ready, BackupSteps.FIRST_CHECKPOINT, new Step(name, null, null))
+    checkpoint(ready, Action.FIRST_CHECKPOINT, new Step(name, null, null))
         .thenCompose(
             result -> {
               List<NodeId> done = nodesWhere(result, StepResponse.DONE::equals);
@@ -101,7 +100,7 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
               Set<NodeId> missing = new TreeSet<>(members);
               missing.removeAll(done);
               Step second = new Step(name, names(members), names(missing));
-              return checkpoint(done, BackupSteps.SECOND_CHECKPOINT, second);
+              return checkpoint(done, Action.SECOND_CHECKPOINT, second);
             })
         .whenComplete(
             (result, failure) -> {
@@ -114,7 +113,7 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
   }
 
   private void abort(String name, Collection<NodeId> some) {
-    askAll(some, BackupSteps.ABORT, new Step(name, null, null), REPORT_MILLIS);
+    askAll(some, Action.ABORT, new Step(name, null, null), REPORT_MILLIS);
   }
 
   /**
@@ -126,7 +125,7 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
   }
 
   private CompletionStage<BackupReport> report(String name, Set<NodeId> members) {
-    return askAll(reachable(members), BackupSteps.REPORT, new Step(name, null, null), REPORT_MILLIS)
+    return askAll(reachable(members), Action.REPORT, new Step(name, null, null), REPORT_MILLIS)
         .thenApply(result -> merge(name, members, result));
   }
 
@@ -206,9 +205,9 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
 
   /** Runs a step that may take hours, without waiting for nodes that fail during it. */
   private CompletionStage<Map<NodeId, StepResponse>> checkpoint(
-      Collection<NodeId> some, String topic, Step step) {
+      Collection<NodeId> some, Action action, Step step) {
     Map<NodeId, CompletableFuture<StepResponse>> answers =
-        ask(some, topic, step, CHECKPOINT_MILLIS);
+        ask(some, action, step, CHECKPOINT_MILLIS);
     checkLater(step.name(), answers, Set.of());
     return Stages.nonNullResults(answers);
   }
@@ -238,10 +237,10 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
     Set<NodeId> waiting = new TreeSet<>(answers.keySet());
     waiting.removeAll(atWork);
     Step step = new Step(name, null, null);
-    askAll(reachable(waiting), BackupSteps.STILL_RUNNING, step, REPORT_MILLIS);
+    askAll(reachable(waiting), Action.STILL_RUNNING, step, REPORT_MILLIS);
     // Nodes that are still working on the step get no keep-alive. If the step's request or response
     // was lost, the backup must time out on that node.
-    ask(reachable(atWork), BackupSteps.REPORT, step, REPORT_MILLIS)
+    ask(reachable(atWork), Action.REPORT, step, REPORT_MILLIS)
         .forEach(
             (node, report) ->
                 report.thenAccept(
@@ -269,29 +268,28 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
 
   /** Sends a step to the nodes, and collects the responses that arrive within the timeout. */
   private CompletionStage<Map<NodeId, StepResponse>> askAll(
-      Collection<NodeId> some, String topic, Step step, int millis) {
-    return Stages.nonNullResults(ask(some, topic, step, millis));
+      Collection<NodeId> some, Action action, Step step, int millis) {
+    return Stages.nonNullResults(ask(some, action, step, millis));
   }
 
   private Map<NodeId, CompletableFuture<StepResponse>> ask(
-      Collection<NodeId> some, String topic, Step step, int millis) {
+      Collection<NodeId> some, Action action, Step step, int millis) {
     Map<NodeId, CompletableFuture<StepResponse>> answers = new TreeMap<>();
     for (NodeId node : some) {
       answers.put(
           node,
           nodes
-              .ask(node, topic, Json.text(step), millis)
-              .thenApply(BackupCoordinator::parse)
+              .ask(node, action.topic(), step, millis)
+              .thenApply(BackupCoordinator::responseOf)
               .toCompletableFuture());
     }
     return answers;
   }
 
-  private static @Nullable StepResponse parse(@Nullable String document) {
-    try {
-      return document == null ? null : BackupSteps.read(document, StepResponse.class);
-    } catch (IOException e) {
-      return BackupSteps.failed(String.valueOf(e.getMessage()));
+  private static @Nullable StepResponse responseOf(ControlOutcome<StepResponse> outcome) {
+    if (outcome instanceof ControlOutcome.Failed<StepResponse> failed) {
+      return BackupSteps.failed(failed.detail());
     }
+    return outcome instanceof ControlOutcome.Responded<StepResponse> sent ? sent.value() : null;
   }
 }

@@ -2,11 +2,10 @@ package aitta.server.store.backup.full;
 
 import aitta.api.BackupReport;
 import aitta.api.text.BackupName;
-import aitta.api.text.Json;
 import aitta.core.model.ExplainedFailure;
+import aitta.server.cluster.control.Topic;
 import aitta.server.support.config.TimeFactor;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -20,16 +19,25 @@ import org.jspecify.annotations.Nullable;
  * them on the receiving node.
  */
 public final class BackupSteps {
-  /** The control-plane topics of the requests, one per step. */
-  public static final String PREPARE = "backup-prepare";
+  /** What a step does. Each action has its own topic. */
+  public enum Action {
+    PREPARE("backup-prepare"),
+    FIRST_CHECKPOINT("backup-first"),
+    SECOND_CHECKPOINT("backup-second"),
+    STILL_RUNNING("backup-goes-on"),
+    ABORT("backup-abort"),
+    REPORT("backup-report");
 
-  public static final String FIRST_CHECKPOINT = "backup-first";
-  public static final String SECOND_CHECKPOINT = "backup-second";
-  public static final String STILL_RUNNING = "backup-goes-on";
-  public static final String ABORT = "backup-abort";
-  public static final String REPORT = "backup-report";
-  public static final List<String> TOPICS =
-      List.of(PREPARE, FIRST_CHECKPOINT, SECOND_CHECKPOINT, STILL_RUNNING, ABORT, REPORT);
+    private final String topicName;
+
+    Action(String topicName) {
+      this.topicName = topicName;
+    }
+
+    public Topic<Step, StepResponse> topic() {
+      return Topic.json(topicName, Step.class, StepResponse.class);
+    }
+  }
 
   /**
    * A request to run one step of a backup.
@@ -39,7 +47,7 @@ public final class BackupSteps {
    *     checkpoint
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Step(String name, @Nullable List<String> members, @Nullable List<String> missing) {}
+  public record Step(String name, @Nullable List<String> members, @Nullable List<String> missing) {}
 
   /**
    * A node's response to a backup step. All fields are null if the step succeeded.
@@ -51,7 +59,7 @@ public final class BackupSteps {
    *     finished one-time backup
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record StepResponse(
+  public record StepResponse(
       @Nullable String conflict,
       @Nullable String failure,
       BackupReport.@Nullable Node report,
@@ -70,28 +78,20 @@ public final class BackupSteps {
     NodeBackup.@Nullable Status of(String backup) throws IOException;
   }
 
-  /**
-   * Runs a backup step on this node and blocks until the step has finished.
-   *
-   * @return the response as JSON
-   */
-  public static String execute(NodeBackup backup, Reports reports, String topic, String document) {
-    StepResponse answer;
+  /** Runs a backup step on this node and blocks until the step has finished. */
+  public static StepResponse execute(NodeBackup backup, Reports reports, Action action, Step step) {
     try {
-      Step step = read(document, Step.class);
-      answer =
-          BackupName.isLegal(step.name())
-              ? run(backup, reports, topic, step)
-              : failed("the backup name is invalid");
+      return BackupName.isLegal(step.name())
+          ? run(backup, reports, action, step)
+          : failed("the backup name is invalid");
     } catch (IOException e) {
-      answer = failed(ExplainedFailure.explain(e));
+      return failed(ExplainedFailure.explain(e));
     }
-    return Json.text(answer);
   }
 
-  private static StepResponse run(NodeBackup backup, Reports reports, String topic, Step step)
+  private static StepResponse run(NodeBackup backup, Reports reports, Action action, Step step)
       throws IOException {
-    switch (topic) {
+    switch (action) {
       case PREPARE -> {
         return new StepResponse(backup.prepare(step.name()), null, null, null);
       }
@@ -103,7 +103,7 @@ public final class BackupSteps {
               Objects.requireNonNull(step.missing()));
       case STILL_RUNNING -> backup.keepWaiting(step.name());
       case ABORT -> backup.abort(step.name(), "the coordinating node aborted the backup");
-      default -> {
+      case REPORT -> {
         return respond(reports.of(step.name()));
       }
     }
@@ -123,18 +123,17 @@ public final class BackupSteps {
    *
    * @param response the pending result of {@link #execute}
    */
-  public static CompletionStage<String> inTime(
-      CompletionStage<String> response,
+  public static CompletionStage<StepResponse> inTime(
+      CompletionStage<StepResponse> response,
       NodeBackup backup,
-      String topic,
-      String document,
+      Action action,
+      Step step,
       TimeFactor factor) {
-    CompletableFuture<String> result = response.toCompletableFuture();
-    if (topic.equals(PREPARE)) {
+    CompletableFuture<StepResponse> result = response.toCompletableFuture();
+    if (action == Action.PREPARE) {
       return orElse(result, BackupCoordinator.PREPARE_MILLIS * factor.value(), StepResponse.DONE);
     }
-    Step step = topic.equals(REPORT) ? Json.parse(document, Step.class) : null;
-    return step == null || !BackupName.isLegal(step.name())
+    return action != Action.REPORT || !BackupName.isLegal(step.name())
         ? result
         : orElse(
             result,
@@ -142,27 +141,12 @@ public final class BackupSteps {
             respond(backup.rememberedStatus(step.name())));
   }
 
-  private static CompletionStage<String> orElse(
-      CompletableFuture<String> response, int requestMillis, StepResponse fallback) {
-    return response.completeOnTimeout(
-        Json.text(fallback), requestMillis * 3L / 4, TimeUnit.MILLISECONDS);
+  private static CompletionStage<StepResponse> orElse(
+      CompletableFuture<StepResponse> response, int requestMillis, StepResponse fallback) {
+    return response.completeOnTimeout(fallback, requestMillis * 3L / 4, TimeUnit.MILLISECONDS);
   }
 
-  /** Returns the failure response of a node that has not finished loading its data. */
-  public static String starting() {
-    return Json.text(failed("the node is still starting; try again in a moment"));
-  }
-
-  static StepResponse failed(@Nullable String why) {
+  public static StepResponse failed(@Nullable String why) {
     return new StepResponse(null, String.valueOf(why), null, null);
-  }
-
-  public static <T> T read(String document, Class<T> type) throws IOException {
-    try {
-      return Json.MAPPER.readValue(document, type);
-    } catch (JsonProcessingException e) {
-      throw new IOException(
-          "the backup request or response is not valid JSON: " + e.getMessage(), e);
-    }
   }
 }

@@ -1,6 +1,5 @@
 package aitta.server.store.backup.full;
 
-import aitta.api.text.Json;
 import aitta.server.support.concurrent.Daemons;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -32,18 +32,17 @@ public final class BackupThreads {
   /**
    * Runs a step, or responds immediately with a failure if all threads are busy.
    *
-   * @param step returns the JSON response of {@link BackupSteps}
+   * @param failure builds the response from the reason for the failure
    */
-  public CompletionStage<String> submit(Supplier<String> step) {
+  public <T> CompletionStage<T> submit(Supplier<T> step, Function<String, T> failure) {
     try {
       return CompletableFuture.supplyAsync(step, threads);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.completedStage(
-          Json.text(
-              BackupSteps.failed(
-                  "all "
-                      + MAX_THREADS
-                      + " backup threads are busy; check whether the backup storage is responding")));
+          failure.apply(
+              "all "
+                  + MAX_THREADS
+                  + " backup threads are busy; check whether the backup storage is responding"));
     }
   }
 }

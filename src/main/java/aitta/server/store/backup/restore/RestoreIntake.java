@@ -1,12 +1,14 @@
 package aitta.server.store.backup.restore;
 
-import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.Topic;
+import aitta.server.cluster.control.Topic.Codec;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.settings.BucketProperties;
@@ -15,6 +17,7 @@ import aitta.server.support.throttle.Pace;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,9 +48,10 @@ public record RestoreIntake(
     IntSupplier concurrency) {
   /**
    * The control-plane topic of the request that makes a node accept another cluster's secrets for
-   * context tokens.
+   * context tokens. The response is empty, or the reason why the node has not stored them.
    */
-  public static final String SECRETS = "restore-secrets";
+  public static final Topic<Secrets, Optional<String>> SECRETS =
+      new Topic<>("restore-secrets", Codec.json(Secrets.class), Codec.TEXT.optional("{}"));
 
   private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -133,19 +137,30 @@ public record RestoreIntake(
    * Sends secrets to every node, because all nodes must accept the context tokens of restored keys.
    */
   private CompletionStage<String> sendSecrets(List<byte[]> more) {
-    String document = Json.text(new Secrets(more));
+    Secrets request = new Secrets(more);
     Set<NodeId> members = nodes.members();
-    return Stages.fanOut(members, node -> nodes.ask(node, SECRETS, document, TIMEOUT_MILLIS))
+    return Stages.fanOut(members, node -> nodes.ask(node, SECRETS, request, TIMEOUT_MILLIS))
         .thenApply(responses -> firstRefusal(members, responses));
   }
 
-  private static @Nullable String firstRefusal(Set<NodeId> asked, Map<NodeId, String> responses) {
+  private static @Nullable String firstRefusal(
+      Set<NodeId> asked, Map<NodeId, ControlOutcome<Optional<String>>> responses) {
     String text = "%s does not accept the secrets for context tokens of the other cluster: %s";
     return asked.stream()
-        .filter(node -> !"{}".equals(responses.get(node)))
-        .map(node -> text.formatted(node, responses.getOrDefault(node, "it cannot be reached")))
+        .flatMap(
+            node -> problem(responses.get(node)).map(why -> text.formatted(node, why)).stream())
         .findFirst()
         .orElse(null);
+  }
+
+  private static Optional<String> problem(@Nullable ControlOutcome<Optional<String>> outcome) {
+    if (outcome instanceof ControlOutcome.Responded<Optional<String>> responded) {
+      return responded.value();
+    }
+    return Optional.of(
+        outcome instanceof ControlOutcome.Failed<?> failed
+            ? failed.detail()
+            : "it cannot be reached");
   }
 
   private CompletionStage<Outcome> store(RestoreBatch batch, boolean merge) {

@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.api.Alert;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
+import aitta.api.text.Json;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
-import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.control.EncodedRequests;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.NodeIdentity;
+import aitta.server.store.backup.full.BackupSteps.Action;
+import aitta.server.store.backup.full.BackupSteps.Step;
 import aitta.server.store.backup.storage.DirectoryStorage;
 import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
@@ -37,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,7 +64,8 @@ class BackupCoordinatorTest {
   private final Map<NodeId, NodeBackup> running = new TreeMap<>();
   private final Map<NodeId, Consumer<Runnable>> duringCheckpoint = new HashMap<>();
   private final Set<NodeId> cutOff = new HashSet<>();
-  private final Set<String> lostResponsesOfN3 = new HashSet<>();
+  private final Set<Action> lostResponsesOfN3 = new HashSet<>();
+  private final Set<NodeId> failing = new HashSet<>();
   private final BackupCoordinator coordinator =
       new BackupCoordinator(new Network(), this::onCoordinator);
   private Instant now = Instant.parse("2026-11-27T10:00:00Z");
@@ -71,7 +76,7 @@ class BackupCoordinatorTest {
 
   private Set<NodeId> members = Set.of(N1, N2, N3);
 
-  private final class Network implements ControlRequests {
+  private final class Network implements EncodedRequests {
     @Override
     public Set<NodeId> members() {
       return members;
@@ -83,7 +88,10 @@ class BackupCoordinatorTest {
     }
 
     @Override
-    public CompletionStage<String> ask(NodeId node, String topic, String document, int millis) {
+    public CompletionStage<String> send(NodeId node, String topic, String document, int millis) {
+      if (failing.contains(node)) {
+        return CompletableFuture.failedStage(new IllegalStateException());
+      }
       CompletableFuture<String> answer = new CompletableFuture<>();
       onCoordinator(Duration.ofMillis(millis), () -> answer.complete(null));
       after(
@@ -93,8 +101,15 @@ class BackupCoordinatorTest {
             if (asked == null) {
               return;
             }
-            String responseJson = BackupSteps.execute(asked, asked::status, topic, document);
-            boolean isLost = node.equals(N3) && lostResponsesOfN3.contains(topic);
+            Action action =
+                Stream.of(Action.values())
+                    .filter(one -> one.topic().name().equals(topic))
+                    .findFirst()
+                    .orElseThrow();
+            Step step = Json.parse(document, Step.class);
+            String responseJson =
+                Json.text(BackupSteps.execute(asked, asked::status, action, step));
+            boolean isLost = node.equals(N3) && lostResponsesOfN3.contains(action);
             // The node responds only if it has not failed during the step.
             if (running.get(node) == asked && !isLost) {
               onCoordinator(Duration.ofMillis(1), () -> answer.complete(responseJson));
@@ -315,10 +330,18 @@ class BackupCoordinatorTest {
 
   @Test
   void backupOfANodeIsReportedAsFailedIfItsResponseIsLost() {
-    lostResponsesOfN3.add(BackupSteps.FIRST_CHECKPOINT);
+    lostResponsesOfN3.add(Action.FIRST_CHECKPOINT);
     coordinator.begin("monday");
     passMinutes(12);
     assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.FAILED);
+  }
+
+  @Test
+  void nodeWhoseHandlerFailsIsReportedAsFailedAndNotAsUnreachable() throws IOException {
+    failing.add(N3);
+    backUp("monday");
+    assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.FAILED);
+    assertThat(running.get(N1).status("monday").missing()).containsExactly("n3");
   }
 
   @Test

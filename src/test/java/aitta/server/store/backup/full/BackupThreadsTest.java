@@ -13,10 +13,11 @@ class BackupThreadsTest {
     BackupThreads threads = new BackupThreads();
     CompletableFuture<String> hang = new CompletableFuture<>();
     List<CompletableFuture<String>> hanging =
-        Stream.generate(() -> threads.submit(hang::join).toCompletableFuture())
+        Stream.generate(() -> threads.submit(hang::join, why -> why).toCompletableFuture())
             .limit(BackupThreads.MAX_THREADS)
             .toList();
-    assertThat(threads.submit(() -> "{}").toCompletableFuture().getNow(""))
+    assertThat(
+            threads.submit(() -> "{}", why -> "failure: " + why).toCompletableFuture().getNow(""))
         .contains("failure", "check whether the backup storage is responding");
     hang.complete("{}");
     assertThat(hanging).allSatisfy(step -> assertThat(step.join()).isEqualTo("{}"));
