@@ -2,7 +2,6 @@ package aitta.server.store.sharding;
 
 import aitta.api.DeletionReport;
 import aitta.api.text.Json;
-import aitta.cli.transfer.Format;
 import aitta.server.support.serialization.Cbor;
 import aitta.server.support.serialization.ManifestSerializer;
 import java.util.List;

@@ -1,6 +1,5 @@
 package aitta.server.support.serialization;
 
-import aitta.cli.transfer.Format;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Rope;
 import java.util.List;
