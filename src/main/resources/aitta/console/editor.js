@@ -146,7 +146,7 @@ export function editor(given, label, save, cancel) {
   } },
   h('div', { class: 'forms', role: 'group', 'aria-label': 'Edit as' }, choices),
   place,
-  h('div', { class: 'two' }, field('Content type', type), 
+  h('div', { class: 'two' }, field('Content type', type),
     given.ttl === null ? null : field('Time to live', ttl, "For example 30s, 15m, 12h or 7d. Leave it empty to use the bucket's default.")),
   h('datalist', { id: 'types' }, TYPES.map((one) => h('option', { value: one }))),
   problem,
