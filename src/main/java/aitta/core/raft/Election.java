@@ -15,12 +15,6 @@ import java.util.Set;
 final class Election {
   private static final int STAGGER_MILLIS = 100;
 
-  /**
-   * Maximum number of times that the delay between pre-vote rounds doubles. Without this backoff,
-   * the pre-votes of hundreds of ranges would keep busy nodes from responding to any of them.
-   */
-  private static final int MAX_BACKOFF_DOUBLINGS = 3;
-
   private Election() {}
 
   /** Becomes a follower without a leader and starts the election timer. */
@@ -39,17 +33,17 @@ final class Election {
    */
   static void startElectionTimer(RaftProtocol raft) {
     long before =
-        raft.members.all().stream()
+        raft.members().all().stream()
             .sorted(Comparator.comparing(raft::isPassedOver))
-            .takeWhile(owner -> !owner.equals(raft.self))
+            .takeWhile(owner -> !owner.equals(raft.self()))
             .filter(owner -> !raft.isUnreachable(owner))
             .count();
-    before += raft.avoidsLeadership() ? raft.members.owners().size() : 0;
-    if (raft.state.term() == 0) {
+    before += raft.avoidsLeadership() ? raft.members().owners().size() : 0;
+    if (raft.state().term() == 0) {
       raft.wakeIn(before * RaftProtocol.RESPONSE_TIMEOUT_MILLIS / 2);
     } else {
       raft.wakeIn(
-          (before * STAGGER_MILLIS + raft.random.nextInt(STAGGER_MILLIS / 2)) << raft.trials);
+          (before * STAGGER_MILLIS + raft.random().nextInt(STAGGER_MILLIS / 2)) << raft.trials());
     }
   }
 
@@ -57,7 +51,7 @@ final class Election {
   private static void setRandomTimeout(RaftProtocol raft) {
     raft.wakeIn(
         RaftProtocol.RESPONSE_TIMEOUT_MILLIS
-            + raft.random.nextInt(RaftProtocol.RESPONSE_TIMEOUT_MILLIS));
+            + raft.random().nextInt(RaftProtocol.RESPONSE_TIMEOUT_MILLIS));
   }
 
   /**
@@ -66,9 +60,9 @@ final class Election {
    */
   static void campaign(RaftProtocol raft, boolean isTrial) {
     Set<NodeId> reachable = reachable(raft);
-    if (!reachable.contains(raft.self) || !canWin(raft, reachable)) {
+    if (!reachable.contains(raft.self()) || !canWin(raft, reachable)) {
       raft.become(Follower.WITHOUT_LEADER);
-      raft.wakeAt = RaftProtocol.NEVER;
+      raft.cancelTimer();
       return;
     }
     setRandomTimeout(raft);
@@ -80,19 +74,19 @@ final class Election {
     // Retry the pre-vote soon: the peers may be about to start, or to notice that their leader is
     // gone.
     if (isTrial) {
-      raft.wakeIn((STAGGER_MILLIS / 2 + raft.random.nextInt(STAGGER_MILLIS / 2)) << raft.trials);
-      raft.trials = Math.min(MAX_BACKOFF_DOUBLINGS, raft.trials + 1);
+      raft.wakeIn(
+          (STAGGER_MILLIS / 2 + raft.random().nextInt(STAGGER_MILLIS / 2)) << raft.trials());
+      raft.backOffPreVotes();
     } else {
-      raft.beginTerm(raft.state.term() + 1, raft.self);
+      raft.beginTerm(raft.state().term() + 1, raft.self());
     }
-    raft.become(new Candidate(isTrial, Set.of(raft.self)));
+    raft.become(new Candidate(isTrial, Set.of(raft.self())));
     raft.others()
-        .forEach(
-            peer -> raft.sendAfterPersist(peer, new RequestVote(raft.entries.last(), isTrial)));
+        .forEach(peer -> raft.sendAfterPersist(peer, new RequestVote(raft.log().last(), isTrial)));
   }
 
   private static Set<NodeId> reachable(RaftProtocol raft) {
-    Set<NodeId> reachable = raft.members.all();
+    Set<NodeId> reachable = raft.members().all();
     reachable.removeIf(raft::isUnreachable);
     return reachable;
   }
@@ -102,9 +96,9 @@ final class Election {
    * has accepted data loss, former owners that have left the cluster no longer block the election.
    */
   static boolean canWin(RaftProtocol raft, Set<NodeId> voters) {
-    Members members = raft.members;
+    Members members = raft.members();
     Set<NodeId> heard = voters;
-    boolean isAccepted = raft.lossAcceptedIn == members.epoch();
+    boolean isAccepted = raft.isLossAccepted();
     if (members.hasLostMajority()) {
       return members.hasMajority(voters) && (isAccepted || raft.hasEntryOfCurrentEpoch());
     } else if (isAccepted) {
@@ -119,7 +113,7 @@ final class Election {
     if (request.isPreVote() && !mayGrantPreVote(raft, from)) {
       return;
     }
-    NodeId vote = raft.state.vote();
+    NodeId vote = raft.state().vote();
     boolean isFree = request.isPreVote() || vote == null || vote.equals(from);
     if (!isFree && isSplitBy(raft, from)) {
       startElectionTimer(raft);
@@ -128,7 +122,7 @@ final class Election {
       return;
     }
     if (!request.isPreVote() && vote == null) {
-      raft.state = raft.state.vote(raft.state.term(), from);
+      raft.voteFor(from);
       raft.become(Follower.WITHOUT_LEADER);
       setRandomTimeout(raft);
     }
@@ -143,7 +137,7 @@ final class Election {
   private static boolean isSplitBy(RaftProtocol raft, NodeId rival) {
     Set<NodeId> left = reachable(raft);
     left.remove(rival);
-    return raft.role instanceof Candidate own && !own.isPreVote() && !canWin(raft, left);
+    return raft.role() instanceof Candidate own && !own.isPreVote() && !canWin(raft, left);
   }
 
   /**
@@ -152,7 +146,7 @@ final class Election {
    * pre-vote request.
    */
   private static boolean mayGrantPreVote(RaftProtocol raft, NodeId candidate) {
-    if (raft.role instanceof Leader leader) {
+    if (raft.role() instanceof Leader leader) {
       leader.probe(raft, candidate);
       return false;
     }
@@ -163,7 +157,7 @@ final class Election {
   /** Pings the leader. If the leader does not respond in time, this replica starts an election. */
   static void pingLeader(RaftProtocol raft, NodeId leader) {
     raft.send(leader, Signal.FIND_LEADER);
-    if (raft.wakeAt == RaftProtocol.NEVER) {
+    if (raft.wakeAt() == RaftProtocol.NEVER) {
       raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
     }
   }
@@ -184,7 +178,7 @@ final class Election {
     public void received(RaftProtocol raft, NodeId from, Message.Body body) {
       if (body instanceof Vote vote) {
         if (!vote.isPreVote()) {
-          Promise.note(raft, from, promise -> promise.vote(raft.state.term()));
+          raft.recordPromise(from, promise -> promise.vote(raft.state().term()));
         }
         if (vote.isPreVote() == isPreVote) {
           Set<NodeId> more = new HashSet<>(votes);
@@ -193,7 +187,7 @@ final class Election {
         }
       } else if (body.isFromLeader()) {
         raft.follow(from);
-        raft.role.received(raft, from, body);
+        raft.role().received(raft, from, body);
       }
     }
 
@@ -210,7 +204,7 @@ final class Election {
         Election.campaign(raft, false);
       } else if (raft.isAllOnDisk()) {
         raft.become(Leader.begin(raft));
-        raft.role.advance(raft);
+        raft.role().advance(raft);
       }
     }
 

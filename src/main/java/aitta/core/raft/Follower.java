@@ -33,13 +33,13 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
       return;
     }
     raft.follow(from);
-    if (!raft.members.owners().contains(raft.self) && !raft.isLearner()) {
-      boolean isFutureOwner = raft.members.futureOwners().contains(raft.self);
+    if (!raft.members().owners().contains(raft.self()) && !raft.isLearner()) {
+      boolean isFutureOwner = raft.members().futureOwners().contains(raft.self());
       if (!isFutureOwner && body instanceof Append append) {
         learnOutcome(raft, append);
         raft.send(from, Signal.NOT_LEARNING);
       }
-      if (!isFutureOwner && raft.members.formerVoters().contains(raft.self)) {
+      if (!isFutureOwner && raft.members().formerVoters().contains(raft.self())) {
         retireIfReleased(raft, body);
       }
       return;
@@ -54,7 +54,7 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
       if (matchesUpTo(raft, needed.base())) {
         // Commit up to the leader's compacted entries now, because the leader may not send this
         // commit index again.
-        raft.commitIndex = Math.max(raft.commitIndex, needed.base().index());
+        raft.commitUpTo(needed.base().index());
         // The snapshot request was stale, so report the log position instead.
         raft.sendAfterPersist(from, new Appended(needed.base().index()));
       } else {
@@ -67,18 +67,18 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
       append(raft, from, append);
     } else if (body instanceof Committed committed) {
       committed(raft, from, committed.last());
-      raft.minMatchIndex = Math.max(raft.minMatchIndex, committed.minMatchIndex());
+      raft.allowCompactionUpTo(committed.minMatchIndex());
     } else if (body == Signal.TAKE_OVER
         && raft.avoidsLeadership()
-        && raft.members.owners().contains(from)) {
+        && raft.members().owners().contains(from)) {
       // Decline the leadership transfer, so that the current leader remains. A leader that no
       // longer owns the range must be replaced, so its transfer is never declined.
       raft.send(from, Signal.FIND_LEADER);
     } else if (body == Signal.TAKE_OVER && raft.canLead()) {
       Election.campaign(raft, false);
     }
-    if (raft.entries.at(raft.commitIndex).term() == raft.state.term()) {
-      Promise.note(raft, from, promise -> promise.has(raft.state.term(), raft.commitIndex));
+    if (raft.log().at(raft.commitIndex()).term() == raft.state().term()) {
+      raft.recordPromise(from, promise -> promise.has(raft.state().term(), raft.commitIndex()));
     }
   }
 
@@ -90,13 +90,13 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
   private static void learnOutcome(RaftProtocol raft, Append append) {
     Position before = append.before();
     if (raft.isWhole()
-        && raft.entries.has(before)
+        && raft.log().has(before)
         && append.commitIndex() > before.index()
         && !append.entries().isEmpty()) {
-      raft.commitIndex = Math.max(raft.commitIndex, before.index());
-      if (raft.entries.lastIndex() > before.index()
-          && !raft.entries.has(append.entries().get(0).at())) {
-        raft.notifyShell(new Effects.ProposalRejected(raft.entries.last()));
+      raft.commitUpTo(before.index());
+      if (raft.log().lastIndex() > before.index()
+          && !raft.log().has(append.entries().get(0).at())) {
+        raft.notifyShell(new Effects.ProposalRejected(raft.log().last()));
       }
     }
   }
@@ -105,7 +105,7 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
   private static void retireIfReleased(RaftProtocol raft, Message.Body body) {
     if (!(body instanceof Committed committed && committed.last().epoch() == raft.epoch())) {
       raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS); // A candidate may still need its vote.
-    } else if (committed.awaitsSuccessor() && raft.state.table() != HardState.Table.COPYING) {
+    } else if (committed.awaitsSuccessor() && raft.state().table() != HardState.Table.COPYING) {
       raft.wakeIn(SUCCESSOR_POLL_MILLIS);
     } else {
       SnapshotTransfer.leave(raft);
@@ -117,17 +117,17 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
    * transfer that this replica may have declined.
    */
   void reclaimLeadership(RaftProtocol raft) {
-    List<NodeId> owners = raft.members.owners();
-    int rank = owners.indexOf(raft.self);
+    List<NodeId> owners = raft.members().owners();
+    int rank = owners.indexOf(raft.self());
     if (leader != null && raft.canLead() && rank >= 0 && rank < owners.indexOf(leader)) {
-      rejectAppend(raft, leader, raft.entries.lastIndex() + 1);
+      rejectAppend(raft, leader, raft.log().lastIndex() + 1);
     }
   }
 
   private static void committed(RaftProtocol raft, NodeId from, Position last) {
-    if (raft.entries.has(last)) {
-      raft.commitIndex = Math.max(raft.commitIndex, last.index());
-    } else if (last.index() > raft.commitIndex) {
+    if (raft.log().has(last)) {
+      raft.commitUpTo(last.index());
+    } else if (last.index() > raft.commitIndex()) {
       rejectAppend(raft, from, last.index());
     }
   }
@@ -140,8 +140,8 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
     }
     appendEntries(raft, append.entries());
     long last = before.index() + append.entries().size();
-    raft.commitIndex = Math.max(raft.commitIndex, Math.min(append.commitIndex(), last));
-    raft.minMatchIndex = Math.max(raft.minMatchIndex, append.minMatchIndex());
+    raft.commitUpTo(Math.min(append.commitIndex(), last));
+    raft.allowCompactionUpTo(append.minMatchIndex());
     raft.sendAfterPersist(from, new Appended(last));
   }
 
@@ -152,13 +152,13 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
    * from older disks.
    */
   private static boolean conflictsWithCommitted(RaftProtocol raft, Message.Body body) {
-    Position own = raft.entries.at(raft.commitIndex);
-    boolean hasMissedEpochs = own.epoch() + 1 < raft.state.epoch();
+    Position own = raft.log().at(raft.commitIndex());
+    boolean hasMissedEpochs = own.epoch() + 1 < raft.state().epoch();
     return (hasMissedEpochs
             || raft.isLearner()
-            || Recovering.isLossBetween(own.term(), raft.state.term()))
+            || Recovering.isLossBetween(own.term(), raft.state().term()))
         && positionsIn(body)
-            .anyMatch(at -> at.index() <= raft.commitIndex && !matchesUpTo(raft, at));
+            .anyMatch(at -> at.index() <= raft.commitIndex() && !matchesUpTo(raft, at));
   }
 
   private static Stream<Position> positionsIn(Message.Body body) {
@@ -175,8 +175,8 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
    * are committed, so they match every leader's log.
    */
   private static boolean matchesUpTo(RaftProtocol raft, Position last) {
-    Position base = raft.entries.base();
-    return last.index() < base.index() ? last.compareTo(base) < 0 : raft.entries.has(last);
+    Position base = raft.log().base();
+    return last.index() < base.index() ? last.compareTo(base) < 0 : raft.log().has(last);
   }
 
   /**
@@ -192,9 +192,9 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
       return;
     }
     Position first = entries.get(known).at();
-    if (first.index() <= raft.entries.lastIndex()) {
+    if (first.index() <= raft.log().lastIndex()) {
       Invariant.check(
-          first.index() > raft.commitIndex,
+          first.index() > raft.commitIndex(),
           "entry %s would overwrite a committed entry of replica %s",
           first,
           raft);
@@ -204,12 +204,12 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
   }
 
   private static boolean isKnown(RaftProtocol raft, Position at) {
-    return at.index() <= raft.entries.base().index() || raft.entries.has(at);
+    return at.index() <= raft.log().base().index() || raft.log().has(at);
   }
 
   private static void rejectAppend(RaftProtocol raft, NodeId leader, long index) {
-    long next = Math.min(raft.entries.lastIndex(), index - 1);
-    raft.sendAfterPersist(leader, new AppendRejected(index, Math.max(raft.commitIndex, next)));
+    long next = Math.min(raft.log().lastIndex(), index - 1);
+    raft.sendAfterPersist(leader, new AppendRejected(index, Math.max(raft.commitIndex(), next)));
   }
 
   @Override

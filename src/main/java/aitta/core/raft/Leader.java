@@ -45,11 +45,11 @@ record Leader(
   /** The indexes up to which followers may apply their entries and compact their logs. */
   record Notice(long commitIndex, long minMatchIndex) {
     static Notice of(RaftProtocol raft) {
-      return new Notice(raft.lastApplied, raft.minMatchIndex);
+      return new Notice(raft.lastApplied(), raft.minMatchIndex());
     }
 
     boolean isOutdated(RaftProtocol raft) {
-      return commitIndex < raft.lastApplied || minMatchIndex < raft.minMatchIndex;
+      return commitIndex < raft.lastApplied() || minMatchIndex < raft.minMatchIndex();
     }
   }
 
@@ -58,14 +58,14 @@ record Leader(
    * together with that entry.
    */
   static Leader begin(RaftProtocol raft) {
-    long last = raft.entries.lastIndex();
+    long last = raft.log().lastIndex();
     Map<NodeId, FollowerProgress> peers = new TreeMap<>();
-    raft.members.owners().stream()
-        .filter(owner -> !owner.equals(raft.self))
+    raft.members().owners().stream()
+        .filter(owner -> !owner.equals(raft.self()))
         .forEach(owner -> peers.put(owner, FollowerProgress.after(last)));
     raft.add(Entry.Content.NONE);
-    raft.wakeAt = RaftProtocol.NEVER;
-    long base = Math.max(raft.entries.base().index(), raft.minMatchIndex);
+    raft.cancelTimer();
+    long base = Math.max(raft.log().base().index(), raft.minMatchIndex());
     return new Leader(last + 1, base, peers, Notice.of(raft), PendingReads.NONE, null);
   }
 
@@ -88,7 +88,7 @@ record Leader(
   }
 
   private static Leader now(RaftProtocol raft) {
-    return (Leader) raft.role;
+    return (Leader) raft.role();
   }
 
   /**
@@ -107,7 +107,7 @@ record Leader(
   private @Nullable NodeId awaitedSuccessor(RaftProtocol raft) {
     for (NodeId owner : preferredOwners(raft)) {
       FollowerProgress peer = progress(owner);
-      boolean isClose = peer.matchIndex() >= first && peer.nextIndex() > raft.entries.lastIndex();
+      boolean isClose = peer.matchIndex() >= first && peer.nextIndex() > raft.log().lastIndex();
       if (isClose && peer.isWorthAPause() && raft.maySucceed(owner)) {
         return owner;
       }
@@ -117,19 +117,19 @@ record Leader(
 
   /** Returns the owners before this leader, or all others if it avoids the leadership. */
   private static List<NodeId> preferredOwners(RaftProtocol raft) {
-    List<NodeId> owners = raft.members.owners();
-    int rank = owners.indexOf(raft.self);
+    List<NodeId> owners = raft.members().owners();
+    int rank = owners.indexOf(raft.self());
     return rank < 0 || raft.avoidsLeadership()
-        ? owners.stream().filter(owner -> !owner.equals(raft.self)).toList()
+        ? owners.stream().filter(owner -> !owner.equals(raft.self())).toList()
         : owners.subList(0, rank);
   }
 
   private boolean isIdle(RaftProtocol raft) {
-    return transferTarget == null && isReady(raft) && raft.lastApplied == raft.entries.lastIndex();
+    return transferTarget == null && isReady(raft) && raft.lastApplied() == raft.log().lastIndex();
   }
 
   private boolean isReady(RaftProtocol raft) {
-    return raft.lastApplied >= first;
+    return raft.lastApplied() >= first;
   }
 
   void propose(RaftProtocol raft, Entry.Content content) {
@@ -137,7 +137,7 @@ record Leader(
     // The append that carries the new entry also announces the commit index.
     with(raft, Notice.of(raft), null);
     if (!isAwaiting(raft)) {
-      raft.wakeAt = RaftProtocol.NEVER; // The timer was set only for that announcement.
+      raft.cancelTimer(); // The timer was set only for that announcement.
     }
   }
 
@@ -154,13 +154,13 @@ record Leader(
       }
     } else if (body instanceof Appended appended) {
       Invariant.check(
-          appended.index() <= raft.entries.lastIndex(),
+          appended.index() <= raft.log().lastIndex(),
           "a follower acknowledged entry %d, but the leader's last entry is %d",
           appended.index(),
-          raft.entries.lastIndex());
+          raft.log().lastIndex());
       with(raft, from, peer.appended(appended.index()));
-      if (appended.index() >= first && raft.members.owners().contains(from)) {
-        Promise.note(raft, from, promise -> promise.has(raft.state.term(), appended.index()));
+      if (appended.index() >= first && raft.members().owners().contains(from)) {
+        raft.recordPromise(from, promise -> promise.has(raft.state().term(), appended.index()));
       }
     } else if (body instanceof AppendRejected lacks) {
       lacks(raft, from, lacks);
@@ -185,12 +185,12 @@ record Leader(
    * compacted entries, asks it to fetch a snapshot.
    */
   private void lacks(RaftProtocol raft, NodeId id, AppendRejected lacks) {
-    long base = raft.entries.base().index();
+    long base = raft.log().base().index();
     // A snapshot from before an accepted loss can reach beyond this log.
-    long last = Math.min(lacks.last(), raft.entries.lastIndex());
+    long last = Math.min(lacks.last(), raft.log().lastIndex());
     with(raft, id, progress(id).rejected(Math.max(last, base)));
     if (lacks.index() <= base || lacks.last() < base) {
-      raft.send(id, new SnapshotRequired(raft.entries.base()));
+      raft.send(id, new SnapshotRequired(raft.log().base()));
       now(raft).with(raft, id, now(raft).progress(id).sent(base));
     }
   }
@@ -198,13 +198,12 @@ record Leader(
   /** Sends an empty append to check whether a follower has all the entries that were sent to it. */
   void probe(RaftProtocol raft, NodeId id) {
     if (!peers.containsKey(id)) {
-      boolean isFutureOwner = raft.members.futureOwners().contains(id);
-      raft.send(
-          id, isFutureOwner ? new SnapshotRequired(raft.entries.base()) : forFormerOwner(raft));
+      boolean isFutureOwner = raft.members().futureOwners().contains(id);
+      raft.send(id, isFutureOwner ? new SnapshotRequired(raft.log().base()) : forFormerOwner(raft));
       return;
     }
     FollowerProgress peer = progress(id);
-    long before = Math.max(peer.nextIndex() - 1, raft.entries.base().index());
+    long before = Math.max(peer.nextIndex() - 1, raft.log().base().index());
     append(raft, id, before, List.of());
     with(raft, id, peer.sent(before));
   }
@@ -212,8 +211,8 @@ record Leader(
   /** A former owner stores no further entries. It needs to know whether it may delete its data. */
   private Committed forFormerOwner(RaftProtocol raft) {
     boolean isHandedOff =
-        raft.members.owners().stream()
-            .filter(id -> !id.equals(raft.self) && !raft.members.previousOwners().contains(id))
+        raft.members().owners().stream()
+            .filter(id -> !id.equals(raft.self()) && !raft.members().previousOwners().contains(id))
             .allMatch(successor -> progress(successor).matchIndex() >= first);
     Position applied = raft.applied();
     return isHandedOff ? new Committed(applied, 0) : Committed.awaitingSuccessor(applied.epoch());
@@ -221,7 +220,7 @@ record Leader(
 
   private static void append(RaftProtocol raft, NodeId to, long before, List<Entry> entries) {
     raft.send(
-        to, new Append(raft.entries.at(before), entries, raft.lastApplied, raft.minMatchIndex));
+        to, new Append(raft.log().at(before), entries, raft.lastApplied(), raft.minMatchIndex()));
   }
 
   @Override
@@ -240,15 +239,15 @@ record Leader(
 
   /** Starts to replicate to new learners, and stops replicating to former ones. */
   private void followLearners(RaftProtocol raft) {
-    List<NodeId> owners = raft.members.owners();
-    if (raft.learners.isEmpty() && owners.containsAll(peers.keySet())) {
+    List<NodeId> owners = raft.members().owners();
+    if (raft.unorderedLearners().isEmpty() && owners.containsAll(peers.keySet())) {
       return;
     }
     Map<NodeId, FollowerProgress> changed = new TreeMap<>(peers);
-    changed.keySet().removeIf(id -> !owners.contains(id) && !raft.learners.contains(id));
-    raft.learners.forEach(
-        id -> changed.putIfAbsent(id, FollowerProgress.after(raft.entries.lastIndex())));
-    changed.remove(raft.self);
+    changed.keySet().removeIf(id -> !owners.contains(id) && !raft.unorderedLearners().contains(id));
+    raft.unorderedLearners()
+        .forEach(id -> changed.putIfAbsent(id, FollowerProgress.after(raft.log().lastIndex())));
+    changed.remove(raft.self());
     raft.become(new Leader(first, firstBase, changed, announced, reads, transferTarget));
   }
 
@@ -257,21 +256,21 @@ record Leader(
    * terms are committed only together with an entry of this term. Ongaro, figure 3.7.
    */
   private void advanceCommitIndex(RaftProtocol raft) {
-    List<NodeId> owners = raft.members.owners();
+    List<NodeId> owners = raft.members().owners();
     long[] has = new long[owners.size()];
     Arrays.setAll(
         has,
         i ->
-            owners.get(i).equals(raft.self)
-                ? raft.disk.durableIndex()
+            owners.get(i).equals(raft.self())
+                ? raft.disk().durableIndex()
                 : progress(owners.get(i)).matchIndex());
     Arrays.sort(has);
     long byMajority = has[(has.length - 1) / 2];
-    if (byMajority >= first && byMajority > raft.commitIndex) {
-      if (raft.entries.at(raft.commitIndex).epoch() < raft.epoch()) {
+    if (byMajority >= first && byMajority > raft.commitIndex()) {
+      if (raft.log().at(raft.commitIndex()).epoch() < raft.epoch()) {
         announceEpoch(raft);
       }
-      raft.commitIndex = byMajority;
+      raft.commitUpTo(byMajority);
     }
   }
 
@@ -281,15 +280,17 @@ record Leader(
    * requests.
    */
   private static void announceEpoch(RaftProtocol raft) {
-    long before = raft.commitIndex;
-    while (raft.entries.at(before + 1).epoch() < raft.epoch()) {
+    long before = raft.commitIndex();
+    while (raft.log().at(before + 1).epoch() < raft.epoch()) {
       before++;
     }
-    Entry noOp = new Entry(raft.entries.at(before + 1), Entry.Content.NONE);
-    Append append = new Append(raft.entries.at(before), List.of(noOp), before + 1, 0);
+    Entry noOp = new Entry(raft.log().at(before + 1), Entry.Content.NONE);
+    Append append = new Append(raft.log().at(before), List.of(noOp), before + 1, 0);
     raft.others()
         .filter(
-            id -> !raft.members.owners().contains(id) && !raft.members.futureOwners().contains(id))
+            id ->
+                !raft.members().owners().contains(id)
+                    && !raft.members().futureOwners().contains(id))
         .forEach(id -> raft.send(id, append));
   }
 
@@ -299,15 +300,15 @@ record Leader(
    * that snapshot is taken.
    */
   private void advanceMinMatchIndex(RaftProtocol raft) {
-    long base = raft.entries.base().index();
-    long unneeded = raft.lastApplied;
+    long base = raft.log().base().index();
+    long unneeded = raft.lastApplied();
     for (FollowerProgress peer : peers.values()) {
       long has = Math.max(peer.matchIndex(), firstBase);
       if (has >= base && !peer.isInstallingSnapshot()) {
         unneeded = Math.min(unneeded, has);
       }
     }
-    raft.minMatchIndex = Math.max(raft.minMatchIndex, Math.min(unneeded, raft.snapshotIndex));
+    raft.allowCompactionUpTo(Math.min(unneeded, raft.snapshotIndex()));
   }
 
   private void sendEntries(RaftProtocol raft, NodeId id) {
@@ -316,10 +317,10 @@ record Leader(
       return;
     }
     long before = peer.nextIndex() - 1;
-    if (before < raft.entries.base().index()) {
+    if (before < raft.log().base().index()) {
       probe(raft, id);
-    } else if (before < raft.entries.lastIndex()) {
-      long inTransit = raft.stored.inTransitUpTo(id, before + 1);
+    } else if (before < raft.log().lastIndex()) {
+      long inTransit = raft.stored().inTransitUpTo(id, before + 1);
       List<Entry> entries = inTransit > before ? List.of() : entriesAfter(raft, id, before);
       if (!entries.isEmpty()) {
         append(raft, id, before, entries);
@@ -328,22 +329,22 @@ record Leader(
       if (sent > before) {
         with(raft, id, peer.sent(sent));
       }
-    } else if (before == raft.entries.lastIndex() && peer.matchIndex() < before) {
+    } else if (before == raft.log().lastIndex() && peer.matchIndex() < before) {
       probe(raft, id); // After a snapshot, the follower has all entries but has acknowledged none.
     }
   }
 
   /** Returns the next entries for a follower, or none if they cannot be loaded now. */
   private static List<Entry> entriesAfter(RaftProtocol raft, NodeId id, long before) {
-    long durable = raft.disk.durableIndex();
+    long durable = raft.disk().durableIndex();
     if (before >= durable) {
       return raft.unwrittenAfter(before);
     }
-    List<Entry> loaded = raft.load(before, durable, range -> raft.stored.loadToSend(id, range));
+    List<Entry> loaded = raft.load(before, durable, range -> raft.stored().loadToSend(id, range));
     if (before + loaded.size() < durable) {
       return loaded;
     }
-    List<Entry> all = Stream.concat(loaded.stream(), raft.unwritten.stream()).toList();
+    List<Entry> all = Stream.concat(loaded.stream(), raft.unwritten().stream()).toList();
     long bytes = all.stream().mapToLong(entry -> entry.content().sizeBytes()).sum();
     return bytes <= MIXED_APPEND_BYTES ? all : loaded;
   }
@@ -353,20 +354,20 @@ record Leader(
       return;
     }
     if (!reads.isRoundOpen()) {
-      PendingReads round = reads.begin(raft.self);
+      PendingReads round = reads.begin(raft.self());
       // Ties follow the order of the owners, which lists the preferred leader's region first.
-      raft.members.owners().stream()
+      raft.members().owners().stream()
           .filter(id -> peers.containsKey(id) && !raft.isUnreachable(id))
           .sorted(
               Comparator.<NodeId>comparingInt(id -> progress(id).misses())
                   .thenComparing(raft::isPassedOver))
-          .limit(raft.members.owners().size() / 2)
+          .limit(raft.members().owners().size() / 2)
           .forEach(id -> raft.send(id, new Confirm(round.round())));
       with(raft, round);
-      if (raft.members.hasMajority(round.confirmed())) {
+      if (raft.members().hasMajority(round.confirmed())) {
         now(raft).confirmReads(raft);
       }
-    } else if (raft.members.hasMajority(reads.confirmed())) {
+    } else if (raft.members().hasMajority(reads.confirmed())) {
       raft.notifyShell(new Effects.ReadConfirmed(reads.round()));
       with(raft, reads.end());
       now(raft).confirmReads(raft);
@@ -380,7 +381,7 @@ record Leader(
     }
     for (NodeId owner : preferredOwners(raft)) {
       FollowerProgress peer = progress(owner);
-      boolean hasAll = peer.matchIndex() == raft.entries.lastIndex() && peer.misses() == 0;
+      boolean hasAll = peer.matchIndex() == raft.log().lastIndex() && peer.misses() == 0;
       if (hasAll && !peer.wasOffered() && raft.maySucceed(owner)) {
         offer(raft, owner);
         // An entry that is proposed before the owner's request for votes arrives would defeat it.
@@ -389,7 +390,7 @@ record Leader(
       }
     }
     // A leader that no longer owns the range repeats the transfer, because messages may be lost.
-    if (!raft.members.owners().contains(raft.self)) {
+    if (!raft.members().owners().contains(raft.self())) {
       transferLeadership(raft);
     }
   }
@@ -407,10 +408,10 @@ record Leader(
    */
   void transferLeadership(RaftProtocol raft) {
     List<NodeId> reachable =
-        raft.members.owners().stream()
+        raft.members().owners().stream()
             .filter(peers::containsKey)
             .filter(id -> !raft.isUnreachable(id) && !progress(id).isInstallingSnapshot())
-            .filter(id -> progress(id).matchIndex() >= raft.commitIndex)
+            .filter(id -> progress(id).matchIndex() >= raft.commitIndex())
             .toList();
     if (reachable.stream().allMatch(id -> progress(id).wasOffered())) {
       reachable.forEach(id -> now(raft).with(raft, id, progress(id).offered(false)));
@@ -439,8 +440,8 @@ record Leader(
   private void setTimer(RaftProtocol raft) {
     boolean isAwaiting = isAwaiting(raft);
     if (!isAwaiting && !announced.isOutdated(raft)) {
-      raft.wakeAt = RaftProtocol.NEVER;
-    } else if (raft.wakeAt == RaftProtocol.NEVER) {
+      raft.cancelTimer();
+    } else if (raft.wakeAt() == RaftProtocol.NEVER) {
       raft.wakeIn(isAwaiting ? RETRY_MILLIS : COMMIT_NOTICE_MILLIS);
     }
   }
@@ -448,7 +449,7 @@ record Leader(
   @Override
   public void onTimeout(RaftProtocol raft) {
     if (announced.isOutdated(raft)) {
-      Committed committed = new Committed(raft.applied(), raft.minMatchIndex);
+      Committed committed = new Committed(raft.applied(), raft.minMatchIndex());
       peers.keySet().stream()
           .filter(id -> !raft.isUnreachable(id))
           .forEach(id -> raft.send(id, committed));
@@ -475,11 +476,11 @@ record Leader(
 
   private void stepDownIfAlone(RaftProtocol raft) {
     List<NodeId> reachable =
-        raft.members.owners().stream()
+        raft.members().owners().stream()
             .filter(id -> !raft.isUnreachable(id))
-            .filter(id -> id.equals(raft.self) || !progress(id).isSilent())
+            .filter(id -> id.equals(raft.self()) || !progress(id).isSilent())
             .toList();
-    if (!raft.members.hasMajority(reachable)) {
+    if (!raft.members().hasMajority(reachable)) {
       Election.begin(raft);
     }
   }
@@ -499,8 +500,8 @@ record Leader(
    * leader steps down.
    */
   void end(RaftProtocol raft) {
-    Position last = raft.entries.last();
-    if (last.index() > Math.max(first, raft.lastApplied)) {
+    Position last = raft.log().last();
+    if (last.index() > Math.max(first, raft.lastApplied())) {
       raft.notifyShell(new Effects.ProposalUncertain(last));
     }
     if (reads.isWaiting()) {

@@ -2,9 +2,6 @@ package aitta.core.raft;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Signal;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Lets a future owner copy the range before it counts towards a majority. A learner follows the
@@ -24,33 +21,15 @@ final class Learners {
 
   /** Asks the owners for their leader. A future owner becomes a learner first. */
   static void contactLeader(RaftProtocol raft) {
-    if (raft.members.owners().contains(raft.self) || !(raft.role instanceof Follower)) {
+    if (raft.members().owners().contains(raft.self()) || !(raft.role() instanceof Follower)) {
       return;
     }
-    admit(raft, raft.self);
-    for (NodeId owner : raft.members.owners()) {
+    raft.admitLearner(raft.self());
+    for (NodeId owner : raft.members().owners()) {
       if (raft.isLearner() && !raft.isWhole() && raft.leader().isEmpty()) {
         raft.send(owner, Signal.COPYING);
       }
       raft.send(owner, Signal.FIND_LEADER);
     }
-  }
-
-  /** Lists a node as a learner if it is a future owner. */
-  static void admit(RaftProtocol raft, NodeId node) {
-    if (raft.members.futureOwners().contains(node)) {
-      raft.learners =
-          Stream.concat(raft.learners.stream(), Stream.of(node))
-              .collect(Collectors.toUnmodifiableSet());
-    }
-  }
-
-  /** Forgets the matching learners, unless they are still future owners. */
-  static void forget(RaftProtocol raft, Predicate<NodeId> isOver) {
-    raft.learners =
-        raft.learners.stream()
-            .filter(node -> raft.members.futureOwners().contains(node) || !isOver.test(node))
-            .collect(Collectors.toUnmodifiableSet());
-    raft.forgetOutsiders();
   }
 }

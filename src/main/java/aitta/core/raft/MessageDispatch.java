@@ -16,7 +16,7 @@ final class MessageDispatch {
   private MessageDispatch() {}
 
   static void take(RaftProtocol raft, NodeId from, Message message) {
-    if (!raft.isOther(from) || message.epoch() != raft.state.epoch()) {
+    if (!raft.isOther(from) || message.epoch() != raft.state().epoch()) {
       return;
     }
     if (raft.isUnreachable(from)) {
@@ -24,43 +24,43 @@ final class MessageDispatch {
     }
     Body body = message.body();
     if (body == Signal.COPYING) {
-      Learners.admit(raft, from);
+      raft.admitLearner(from);
     } else if (body == Signal.NOT_LEARNING) {
-      Learners.forget(raft, from::equals);
+      raft.forgetLearners(from::equals);
     }
     if (body.impliesNoLeader()
-        && raft.role instanceof Follower follower
+        && raft.role() instanceof Follower follower
         && from.equals(follower.leader())) {
       Election.begin(raft); // A leader that sends such a message has restarted and no longer leads.
     }
     if (body instanceof RecoveryRequest recoveryRequest) {
       Recovering.respond(raft, from, message.term(), recoveryRequest);
     } else if (body == Signal.LOSS_ACCEPTED) {
-      if (message.term() >= raft.state.term() && raft.leader().isEmpty()) {
+      if (message.term() >= raft.state().term() && raft.leader().isEmpty()) {
         Recovering.lossAccepted(raft);
       }
-    } else if (raft.role instanceof Recovering recovering) {
+    } else if (raft.role() instanceof Recovering recovering) {
       if (body instanceof RecoveryResponse response) {
-        raft.role = recovering.with(from, message.term(), response);
+        raft.become(recovering.with(from, message.term(), response));
       } else {
         recovering.received(raft, from, body);
       }
-    } else if (message.term() < raft.state.term()) {
+    } else if (message.term() < raft.state().term()) {
       if (body.isFromLeader() || body.impliesNoLeader()) {
         raft.sendAfterPersist(from, Signal.NEWER_TERM);
       }
     } else {
-      if (message.term() > raft.state.term()) {
+      if (message.term() > raft.state().term()) {
         raft.beginTerm(message.term(), null);
         Election.begin(raft);
       }
       if (body.impliesSelfVote()) {
-        Promise.note(raft, from, promise -> promise.vote(raft.state.term()));
+        raft.recordPromise(from, promise -> promise.vote(raft.state().term()));
       }
       if (body instanceof RequestVote request) {
         Election.vote(raft, from, request);
       } else {
-        raft.role.received(raft, from, body);
+        raft.role().received(raft, from, body);
       }
     }
   }

@@ -1,11 +1,5 @@
 package aitta.core.raft;
 
-import aitta.core.model.NodeId;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.UnaryOperator;
-
 /**
  * The vote and the acknowledgements that a peer has given this replica in one term. If the peer
  * restarts with a stale disk, this record reveals that the peer has lost data.
@@ -15,17 +9,6 @@ import java.util.function.UnaryOperator;
  */
 public record Promise(long term, boolean isVote, long index) {
   static final Promise NONE = new Promise(0, false, 0);
-
-  /** Updates the record of the vote and acknowledgements that the peer {@code from} has given. */
-  static void note(RaftProtocol raft, NodeId from, UnaryOperator<Promise> more) {
-    Promise known = raft.promises.getOrDefault(from, NONE);
-    Promise now = more.apply(known);
-    if (!now.equals(known)) {
-      Map<NodeId, Promise> all = new HashMap<>(raft.promises);
-      all.put(from, now);
-      raft.promises = Collections.unmodifiableMap(all);
-    }
-  }
 
   Promise vote(long in) {
     if (in == term && isVote) {

@@ -6,6 +6,7 @@ import aitta.core.raft.Effects.Notification;
 import aitta.core.raft.Effects.OutgoingMessage;
 import aitta.core.raft.Message.Body;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,32 +55,38 @@ public final class RaftProtocol {
 
   private static final int MAX_TIMEOUT_DOUBLINGS = 4;
 
-  final NodeId self;
+  /**
+   * Maximum number of times that the delay between pre-vote rounds doubles. Without this backoff,
+   * the pre-votes of hundreds of ranges would keep busy nodes from responding to any of them.
+   */
+  private static final int MAX_BACKOFF_DOUBLINGS = 3;
+
+  private final NodeId self;
   private long maxBytes = Long.MAX_VALUE;
   // The lowest index after which the caller needs the entries for a snapshot that it serves.
-  long snapshotIndex = Long.MAX_VALUE;
-  final RandomGenerator random;
-  StoredEntries stored;
+  private long snapshotIndex = Long.MAX_VALUE;
+  private final RandomGenerator random;
+  private final StoredEntries stored;
 
-  Members members;
-  Set<NodeId> learners = Set.of(); // may include this replica
-  HardState state;
-  LogOutline entries;
-  List<Entry> unwritten = List.of(); // the entries after the last one on disk
-  WriteProgress disk;
-  RaftRole role;
-  long commitIndex; // highest index known to be committed
-  long lastApplied; // highest index emitted to be applied
-  long minMatchIndex; // highest index that no owner needs from the log anymore
-  Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
+  private Members members;
+  private Set<NodeId> learners = Set.of(); // may include this replica
+  private HardState state;
+  private LogOutline entries;
+  private List<Entry> unwritten = List.of(); // the entries after the last one on disk
+  private WriteProgress disk;
+  private RaftRole role;
+  private long commitIndex; // highest index known to be committed
+  private long lastApplied; // highest index emitted to be applied
+  private long minMatchIndex; // highest index that no owner needs from the log anymore
+  private Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
   // The epoch in which an operator accepted data loss, or 0 if that has not happened since startup.
-  int lossAcceptedIn;
-  boolean isOnCopiedDisk;
-  Position detached = Position.START;
-  long wakeAt = Long.MIN_VALUE / 2; // the first tick is due immediately
+  private int lossAcceptedIn;
+  private boolean isOnCopiedDisk;
+  private Position detached = Position.START;
+  private long wakeAt = Long.MIN_VALUE / 2; // the first tick is due immediately
   // The number of pre-vote rounds since a leader was last known, up to a limit. Each round doubles
   // the delay before the next.
-  int trials;
+  private int trials;
   private int termsWithoutCommit; // consecutive terms, including the current one
   private Set<NodeId> unreachable = Set.of();
   private boolean avoidsLeadership;
@@ -329,7 +338,7 @@ public final class RaftProtocol {
       SnapshotTransfer.end(this, copied.at());
     } else if (fact instanceof Fact.CommitLearned learned) {
       if (isWhole() && entries.has(learned.at())) {
-        commitIndex = Math.max(commitIndex, learned.at().index());
+        commitUpTo(learned.at().index());
       }
     } else if (fact instanceof Fact.Reconfigured reconfigured) {
       Reconfiguration.learn(this, reconfigured.members());
@@ -407,7 +416,7 @@ public final class RaftProtocol {
   private void signal(Fact.Signal signal) {
     if (signal == Fact.Signal.TICK) {
       if (reaction().nowMillis >= wakeAt) {
-        wakeAt = NEVER;
+        cancelTimer();
         role.onTimeout(this);
       }
     } else if (signal == Fact.Signal.LEADER_SILENT) {
@@ -417,7 +426,7 @@ public final class RaftProtocol {
     } else if (signal == Fact.Signal.CONTACT_LEADER) {
       Learners.contactLeader(this);
     } else if (signal == Fact.Signal.SNAPSHOT_RECEIVED) {
-      SnapshotTransfer.begin(this);
+      awaitSnapshot();
       if (role instanceof Election.Candidate) {
         Election.begin(this);
       }
@@ -483,19 +492,10 @@ public final class RaftProtocol {
     }
     unreachable = Set.copyOf(changed);
     role.reachable(this, peer, isReachable);
-    Learners.forget(this, this::isUnreachable);
+    forgetLearners(this::isUnreachable);
   }
 
-  // ---- Operations used by the roles
-
-  /**
-   * Removes nodes that no longer take part from the unreachable set, because no {@link
-   * Fact.PeerBack} would ever arrive for them.
-   */
-  void forgetOutsiders() {
-    unreachable =
-        unreachable.stream().filter(this::isOther).collect(Collectors.toUnmodifiableSet());
-  }
+  // ---- Messages and notifications
 
   /**
    * Sends a message immediately. The message must not reveal local state that is not on disk yet.
@@ -533,6 +533,8 @@ public final class RaftProtocol {
     reaction().notifications.add(notification);
   }
 
+  // ---- Transitions of the role, the term and the vote
+
   void become(RaftRole next) {
     if (role instanceof Leader leader && !(next instanceof Leader)) {
       leader.end(this);
@@ -555,7 +557,145 @@ public final class RaftProtocol {
     if (!(role instanceof Follower follower && leader.equals(follower.leader()))) {
       become(new Follower(leader, false));
     }
-    wakeAt = NEVER;
+    cancelTimer();
+  }
+
+  /** Casts this replica's only vote of the current term. */
+  void voteFor(NodeId candidate) {
+    Invariant.check(state.vote() == null, "cannot vote for %s in the state %s", candidate, state);
+    state = state.vote(state.term(), candidate);
+  }
+
+  /** Updates the record of the vote and acknowledgements that the peer {@code from} has given. */
+  void recordPromise(NodeId from, UnaryOperator<Promise> more) {
+    Promise known = promises.getOrDefault(from, Promise.NONE);
+    Promise now = more.apply(known);
+    if (!now.equals(known)) {
+      Map<NodeId, Promise> all = new HashMap<>(promises);
+      all.put(from, now);
+      promises = Collections.unmodifiableMap(all);
+    }
+  }
+
+  // ---- Transitions of the configuration
+
+  /** Switches to a configuration of the current epoch or a later one. */
+  void adoptConfiguration(Members next) {
+    boolean isNewEpoch = next.epoch() > state.epoch();
+    if (isNewEpoch) {
+      promises = next.epoch() == state.epoch() + 1 ? promisesOfVoters(next) : Map.of();
+      state = state.epoch(next.epoch());
+    }
+    members = next;
+    forgetLearners(node -> isNewEpoch || node.equals(self) || isUnreachable(node));
+  }
+
+  /**
+   * Returns the recorded votes and acknowledgements of the nodes that are still voters. The records
+   * of other nodes are dropped. Otherwise a node that deletes its replica and later becomes an
+   * owner again would seem to have lost data.
+   */
+  private Map<NodeId, Promise> promisesOfVoters(Members next) {
+    Map<NodeId, Promise> kept = new HashMap<>(promises);
+    kept.keySet().retainAll(next.all());
+    return Map.copyOf(kept);
+  }
+
+  /** Lists a node as a learner if it is a future owner. */
+  void admitLearner(NodeId node) {
+    if (members.futureOwners().contains(node)) {
+      learners =
+          Stream.concat(learners.stream(), Stream.of(node)).collect(Collectors.toUnmodifiableSet());
+    }
+  }
+
+  /** Forgets the matching learners, unless they are still future owners. */
+  void forgetLearners(Predicate<NodeId> isOver) {
+    learners =
+        learners.stream()
+            .filter(node -> members.futureOwners().contains(node) || !isOver.test(node))
+            .collect(Collectors.toUnmodifiableSet());
+    forgetOutsiders();
+  }
+
+  /**
+   * Removes nodes that no longer take part from the unreachable set, because no {@link
+   * Fact.PeerBack} would ever arrive for them.
+   */
+  private void forgetOutsiders() {
+    unreachable =
+        unreachable.stream().filter(this::isOther).collect(Collectors.toUnmodifiableSet());
+  }
+
+  // ---- Transitions of recovery and snapshots
+
+  /** Records that votes or entries may be lost. The replica must recover before it continues. */
+  void suspectLoss(HardState.Loss evidence) {
+    state = state.lost(evidence);
+  }
+
+  /** Restarts recovery, because an operator has accepted data loss in the current epoch. */
+  void acceptLoss() {
+    lossAcceptedIn = members.epoch();
+    become(Recovering.begin(this, true));
+  }
+
+  /** Becomes a follower with the term, vote and floor that recovery has found to be safe. */
+  void completeRecovery(HardState recovered) {
+    Invariant.check(
+        role instanceof Recovering && !recovered.isLost(),
+        "the role %s cannot complete recovery with the state %s",
+        role,
+        recovered);
+    state = recovered;
+    become(Follower.WITHOUT_LEADER);
+  }
+
+  /** Stops applying entries until the shell has carried out {@link Effects.RebuildTable}. */
+  void awaitRebuild() {
+    if (isWhole()) {
+      state = state.table(HardState.Table.INEXACT);
+    }
+  }
+
+  /** Marks the state machine as incomplete, so that a snapshot will replace it. */
+  void awaitSnapshot() {
+    // No commit relies on the entries of a replica without a vote.
+    Position floor = members.all().contains(self) ? newest() : state.floor();
+    state = state.recovered(state.term(), state.vote(), floor, HardState.Table.COPYING);
+  }
+
+  /** Replaces the log with an empty one that follows the snapshot's last entry, {@code at}. */
+  void installSnapshot(Position at) {
+    Invariant.check(
+        !isWhole(),
+        "a snapshot at %s was installed, but the replica did not expect one: %s",
+        at,
+        this);
+    state = state.table(HardState.Table.WHOLE);
+    entries = LogOutline.after(at);
+    unwritten = List.of();
+    disk = disk.copied(at.index());
+    commitIndex = at.index();
+    lastApplied = at.index();
+    minMatchIndex = 0;
+    if (role instanceof Follower follower) {
+      role = new Follower(follower.leader(), false);
+    }
+  }
+
+  // ---- Transitions of the log
+
+  /** Advances the commit index. A lower index, as in a late message, has no effect. */
+  void commitUpTo(long index) {
+    long last = entries.lastIndex();
+    Invariant.check(index <= last, "cannot commit %d beyond the last entry %d", index, last);
+    commitIndex = Math.max(commitIndex, index);
+  }
+
+  /** Records that no owner needs the entries up to {@code index} from the log anymore. */
+  void allowCompactionUpTo(long index) {
+    minMatchIndex = Math.max(minMatchIndex, index);
   }
 
   void add(Entry.Content content) {
@@ -623,6 +763,8 @@ public final class RaftProtocol {
     entries = entries.trimmed(isWhole() ? minMatchIndex : lastApplied, lastApplied, maxBytes);
   }
 
+  // ---- The timer
+
   /**
    * Sets the timer. Each term that has ended without a commit doubles the delay, as in PBFT's view
    * change. With fixed timeouts, replicas that need longer to store and exchange their votes would
@@ -630,6 +772,81 @@ public final class RaftProtocol {
    */
   void wakeIn(long millis) {
     wakeAt = reaction().nowMillis + (millis << Math.max(0, termsWithoutCommit - 1));
+  }
+
+  void cancelTimer() {
+    wakeAt = NEVER;
+  }
+
+  /** Doubles the delay before the next pre-vote round, up to a limit. */
+  void backOffPreVotes() {
+    trials = Math.min(MAX_BACKOFF_DOUBLINGS, trials + 1);
+  }
+
+  // ---- Queries
+
+  NodeId self() {
+    return self;
+  }
+
+  RandomGenerator random() {
+    return random;
+  }
+
+  RaftRole role() {
+    return role;
+  }
+
+  HardState state() {
+    return state;
+  }
+
+  StoredEntries stored() {
+    return stored;
+  }
+
+  List<Entry> unwritten() {
+    return unwritten;
+  }
+
+  WriteProgress disk() {
+    return disk;
+  }
+
+  long commitIndex() {
+    return commitIndex;
+  }
+
+  long lastApplied() {
+    return lastApplied;
+  }
+
+  long minMatchIndex() {
+    return minMatchIndex;
+  }
+
+  long snapshotIndex() {
+    return snapshotIndex;
+  }
+
+  Position detached() {
+    return detached;
+  }
+
+  long wakeAt() {
+    return wakeAt;
+  }
+
+  int trials() {
+    return trials;
+  }
+
+  boolean isOnCopiedDisk() {
+    return isOnCopiedDisk;
+  }
+
+  boolean isLossAccepted() {
+    return lossAcceptedIn == members.epoch();
   }
 
   /** Returns whether this replica has an entry of the current epoch. */
@@ -651,6 +868,10 @@ public final class RaftProtocol {
 
   public List<NodeId> learners() {
     return learners.stream().sorted().toList();
+  }
+
+  Set<NodeId> unorderedLearners() {
+    return learners;
   }
 
   boolean isOther(NodeId node) {

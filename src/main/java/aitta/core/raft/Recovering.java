@@ -62,7 +62,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   static Recovering begin(RaftProtocol raft, boolean isAccepted) {
-    return new Recovering(raft.random.nextLong(), Map.of(), 0, isAccepted);
+    return new Recovering(raft.random().nextLong(), Map.of(), 0, isAccepted);
   }
 
   Recovering with(NodeId from, long peerTerm, RecoveryResponse response) {
@@ -76,30 +76,30 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
 
   /** Responds to the recovery request of a peer that has just started. */
   static void respond(RaftProtocol raft, NodeId from, long peerTerm, RecoveryRequest recall) {
-    Promise promise = raft.promises.getOrDefault(from, Promise.NONE);
+    Promise promise = raft.promises().getOrDefault(from, Promise.NONE);
     boolean isKept = promise.isKept(peerTerm, recall.hasVoted(), recall.newest());
     Holdings has = held(raft);
     raft.sendAfterPersist(
-        from, new RecoveryResponse(recall.id(), raft.newest(), has, !isKept, raft.state.loss()));
+        from, new RecoveryResponse(recall.id(), raft.newest(), has, !isKept, raft.state().loss()));
   }
 
   /** Restarts recovery, which will now use whatever data is still reachable. */
   static void lossAccepted(RaftProtocol raft) {
-    raft.lossAcceptedIn = raft.members.epoch();
-    raft.become(begin(raft, true));
-    raft.role.onTimeout(raft);
+    raft.acceptLoss();
+    raft.role().onTimeout(raft);
   }
 
   /** A state machine whose position is unknown gets epoch 0, just above an empty one. */
   private static Holdings held(RaftProtocol raft) {
-    Position entry = Position.newer(raft.entries.last(), raft.detached);
-    if (raft.state.table() == Table.WHOLE) {
-      return new Holdings(raft.entries.last(), raft.applied(), entry);
-    } else if (raft.state.table() == Table.COPYING && !raft.members.owners().contains(raft.self)) {
+    Position entry = Position.newer(raft.log().last(), raft.detached());
+    if (raft.state().table() == Table.WHOLE) {
+      return new Holdings(raft.log().last(), raft.applied(), entry);
+    } else if (raft.state().table() == Table.COPYING
+        && !raft.members().owners().contains(raft.self())) {
       return Holdings.of(Position.START); // A former owner is deleting its data.
     }
-    Position applied = raft.state.table() == Table.INEXACT ? raft.applied() : Position.START;
-    Position table = Position.newer(applied, new Position(0, 0, raft.lastApplied + 1));
+    Position applied = raft.state().table() == Table.INEXACT ? raft.applied() : Position.START;
+    Position table = Position.newer(applied, new Position(0, 0, raft.lastApplied() + 1));
     return new Holdings(Position.START, table, Position.newer(entry, table));
   }
 
@@ -118,20 +118,20 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     PeerReport report = responses.get(from);
     if (body.isFromLeader()
         && report != null
-        && report.body().newest().epoch() < raft.state.epoch()) {
+        && report.body().newest().epoch() < raft.state().epoch()) {
       raft.send(from, recoveryRequest(raft));
     }
   }
 
   private RecoveryRequest recoveryRequest(RaftProtocol raft) {
-    return new RecoveryRequest(id, raft.state.vote() != null, raft.newest());
+    return new RecoveryRequest(id, raft.state().vote() != null, raft.newest());
   }
 
   @Override
   public void onTimeout(RaftProtocol raft) {
     RecoveryRequest recall = recoveryRequest(raft);
     Set<NodeId> intactPeers = intactPeers();
-    raft.role = new Recovering(id, responses, rounds + 1, isAccepted);
+    raft.become(new Recovering(id, responses, rounds + 1, isAccepted));
     raft.others()
         .filter(peer -> !intactPeers.contains(peer) && !raft.isUnreachable(peer))
         .forEach(
@@ -150,13 +150,13 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
 
   @Override
   public void advance(RaftProtocol raft) {
-    if (!raft.members.all().contains(raft.self)) {
+    if (!raft.members().all().contains(raft.self())) {
       Reconfiguration.becomeNonVoter(raft);
       return;
     }
     if (!isAccepted
         && responses.values().stream().anyMatch(report -> report.body().isForgotten())) {
-      raft.state = raft.state.lost(Loss.SUSPECTED);
+      raft.suspectLoss(Loss.SUSPECTED);
     }
     boolean isHeard =
         rounds > MAX_ROUNDS
@@ -169,18 +169,18 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
         accept(raft);
       }
     } else if (raft.others().findAny().isEmpty()) {
-      if (!raft.isIncomplete() && !isWiped(raft.newest(), raft.state.loss())) {
+      if (!raft.isIncomplete() && !isWiped(raft.newest(), raft.state().loss())) {
         resume(raft);
       }
-    } else if (raft.state.isLost()) {
+    } else if (raft.state().isLost()) {
       if (isHeard && isKnownToOthers(raft)) {
         recall(raft);
       } else if (responses.keySet().containsAll(awaited(raft)) && isNothingMissing(raft)) {
         resume(raft);
       }
     } else if (isHeard && (!intactPeers().isEmpty() || isOnlyOwner(raft))) {
-      boolean isBehind = newestTerm(raft) > raft.state.term();
-      end(raft, isBehind ? raft.state.vote(newestTerm(raft), null) : raft.state);
+      boolean isBehind = newestTerm(raft) > raft.state().term();
+      end(raft, isBehind ? raft.state().vote(newestTerm(raft), null) : raft.state());
     }
   }
 
@@ -190,16 +190,16 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    * disk; or {A,B,C} becomes {A,B,D} and A loses an entry that B never received.
    */
   private static List<NodeId> awaited(RaftProtocol raft) {
-    Members members = raft.members;
+    Members members = raft.members();
     boolean areOwnersEnough =
-        raft.hasEntryOfCurrentEpoch() || members.keepsMajority() && !raft.state.isLost();
+        raft.hasEntryOfCurrentEpoch() || members.keepsMajority() && !raft.state().isLost();
     return raft.others()
         .filter(peer -> !areOwnersEnough || members.owners().contains(peer))
         .toList();
   }
 
   private static boolean isOnlyOwner(RaftProtocol raft) {
-    return raft.members.owners().equals(List.of(raft.self));
+    return raft.members().owners().equals(List.of(raft.self()));
   }
 
   /** Returns the peers that have responded and have not lost data themselves. */
@@ -216,8 +216,9 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    */
   private boolean isKnownToOthers(RaftProtocol raft) {
     boolean hasBegun =
-        responses.values().stream().anyMatch(a -> a.body().newest().epoch() == raft.state.epoch());
-    return raft.members.intersectsAllMajorities(intactPeers(), hasBegun);
+        responses.values().stream()
+            .anyMatch(a -> a.body().newest().epoch() == raft.state().epoch());
+    return raft.members().intersectsAllMajorities(intactPeers(), hasBegun);
   }
 
   /**
@@ -229,12 +230,12 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    * {A} has just become {A,B} and A loses its disk, both logs are empty, whatever A had stored.
    */
   private boolean isNothingMissing(RaftProtocol raft) {
-    if (raft.state.loss() == Loss.DAMAGED
-        || raft.members.wasSoleOwner(raft.self) && !raft.hasEntryOfCurrentEpoch()) {
+    if (raft.state().loss() == Loss.DAMAGED
+        || raft.members().wasSoleOwner(raft.self()) && !raft.hasEntryOfCurrentEpoch()) {
       return false;
     }
     boolean areAllEmpty = raft.newest().equals(Position.START);
-    boolean isAnyWiped = isWiped(raft.newest(), raft.state.loss());
+    boolean isAnyWiped = isWiped(raft.newest(), raft.state().loss());
     for (PeerReport report : responses.values()) {
       if (report.body().isForgotten()) {
         return false;
@@ -254,7 +255,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    * stored late, so it still votes only for the newest log that was reported.
    */
   private void resume(RaftProtocol raft) {
-    HardState now = raft.state;
+    HardState now = raft.state();
     Position log = heldBy(raft, best(raft, Holdings::log)).log();
     Position floor = log.compareTo(raft.newest()) > 0 ? log : now.floor();
     end(raft, now.recovered(now.term(), now.vote(), floor, now.table()));
@@ -272,13 +273,14 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     }
     long term =
         newestTerm(raft) + (raft.others().allMatch(responses::containsKey) ? 0 : TERMS_SKIPPED);
-    end(raft, raft.state.recovered(term, raft.self, newest, raft.state.table()));
+    end(raft, raft.state().recovered(term, raft.self(), newest, raft.state().table()));
     awaitSnapshotIfEmpty(raft);
   }
 
   private long newestTerm(RaftProtocol raft) {
     return Math.max(
-        raft.state.term(), responses.values().stream().mapToLong(PeerReport::term).max().orElse(0));
+        raft.state().term(),
+        responses.values().stream().mapToLong(PeerReport::term).max().orElse(0));
   }
 
   /**
@@ -291,19 +293,19 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     boolean isElectable = heldBy(raft, best(raft, Holdings::log)).log().equals(newest);
     NodeId source = best(raft, isElectable ? Holdings::log : Holdings::table);
     long term = Math.max(newestTerm(raft), newest.term()) + (1L << TERM_BITS);
-    end(raft, raft.state.recovered(term, raft.self, newest, raft.state.table()));
+    end(raft, raft.state().recovered(term, raft.self(), newest, raft.state().table()));
     // The operator's command affects only owners that are blocked themselves.
-    if (raft.isOther(source) && !(isElectable && raft.members.owners().contains(source))) {
+    if (raft.isOther(source) && !(isElectable && raft.members().owners().contains(source))) {
       raft.send(source, Signal.LOSS_ACCEPTED);
     }
     if (isElectable) {
       awaitSnapshotIfEmpty(raft);
-    } else if (source.equals(raft.self)) {
-      raft.state = raft.isWhole() ? raft.state.table(Table.INEXACT) : raft.state;
+    } else if (source.equals(raft.self())) {
+      raft.awaitRebuild();
       // No log has this term, which precedes the loss. If a partition makes two owners rebuild
       // their tables, the one that follows the other sees a conflict and fetches a snapshot.
       long unused =
-          (term >> TERM_BITS << TERM_BITS) - 1 - List.copyOf(raft.members.all()).indexOf(source);
+          (term >> TERM_BITS << TERM_BITS) - 1 - List.copyOf(raft.members().all()).indexOf(source);
       raft.notifyShell(
           new Effects.RebuildTable(new Position(raft.epoch(), unused, newest.index())));
     }
@@ -311,8 +313,8 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
 
   /** Returns the first of the responding voters with the highest rank. */
   private NodeId best(RaftProtocol raft, Function<Holdings, Position> rank) {
-    return raft.members.all().stream()
-        .filter(voter -> voter.equals(raft.self) || responses.containsKey(voter))
+    return raft.members().all().stream()
+        .filter(voter -> voter.equals(raft.self()) || responses.containsKey(voter))
         .reduce(BinaryOperator.maxBy(Comparator.comparing(one -> rank.apply(heldBy(raft, one)))))
         .orElseThrow();
   }
@@ -323,15 +325,14 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   private static void awaitSnapshotIfEmpty(RaftProtocol raft) {
-    if (raft.entries.last().equals(Position.START) && !raft.canLead()) {
-      SnapshotTransfer.begin(raft);
+    if (raft.log().last().equals(Position.START) && !raft.canLead()) {
+      raft.awaitSnapshot();
     }
   }
 
   /** Ends recovery: becomes a follower, searches for the leader and starts the election timer. */
   private static void end(RaftProtocol raft, HardState state) {
-    raft.state = state;
-    raft.become(Follower.WITHOUT_LEADER);
+    raft.completeRecovery(state);
     raft.others().forEach(peer -> raft.send(peer, Signal.FIND_LEADER));
     Election.startElectionTimer(raft);
   }

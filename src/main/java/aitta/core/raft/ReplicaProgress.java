@@ -31,12 +31,14 @@ public record ReplicaProgress(
   /** Reads the progress of a replica between two of its inputs. */
   public static ReplicaProgress of(RaftProtocol raft) {
     Leader leader =
-        raft.role instanceof Leader elected && raft.commitIndex >= elected.first() ? elected : null;
+        raft.role() instanceof Leader elected && raft.commitIndex() >= elected.first()
+            ? elected
+            : null;
     return new ReplicaProgress(
-        raft.state.epoch(),
-        raft.state.term(),
-        raft.commitIndex,
-        raft.hasIntactStateMachine() && !(raft.role instanceof Recovering),
+        raft.state().epoch(),
+        raft.state().term(),
+        raft.commitIndex(),
+        raft.hasIntactStateMachine() && !(raft.role() instanceof Recovering),
         leader != null,
         leader == null
             ? Map.of()

@@ -1,9 +1,7 @@
 package aitta.core.raft;
 
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Signal;
-import java.util.List;
 
 /**
  * The follower's side of installing a snapshot, which is needed if it lacks compacted entries or
@@ -14,20 +12,12 @@ import java.util.List;
 final class SnapshotTransfer {
   private SnapshotTransfer() {}
 
-  /** Marks the state machine as incomplete, so that a snapshot will replace it. */
-  static void begin(RaftProtocol raft) {
-    HardState now = raft.state;
-    // No commit relies on the entries of a replica without a vote.
-    Position floor = raft.members.all().contains(raft.self) ? raft.newest() : now.floor();
-    raft.state = now.recovered(now.term(), now.vote(), floor, HardState.Table.COPYING);
-  }
-
   /**
    * Retires the replica of a former owner, after the current owners have received all of its data.
    */
   static void leave(RaftProtocol raft) {
-    begin(raft);
-    raft.wakeAt = RaftProtocol.NEVER;
+    raft.awaitSnapshot();
+    raft.cancelTimer();
     raft.notifyShell(new Effects.OwnershipEnded());
   }
 
@@ -36,13 +26,14 @@ final class SnapshotTransfer {
    * running.
    */
   static void from(RaftProtocol raft, NodeId leader) {
-    if (raft.entries.last().equals(Position.START)) {
-      begin(raft); // A backup must not mistake this replica for an empty range.
-    } else if (raft.isLearner() && raft.members.owners().size() == 1) {
-      begin(raft); // Its log may differ from the leader's, so not even a restart may resume it.
+    if (raft.log().last().equals(Position.START)) {
+      raft.awaitSnapshot(); // A backup must not mistake this replica for an empty range.
+    } else if (raft.isLearner() && raft.members().owners().size() == 1) {
+      // Its log may differ from the leader's, so not even a restart may resume it.
+      raft.awaitSnapshot();
     }
     raft.sendAfterPersist(leader, Signal.COPYING);
-    if (raft.role instanceof Follower now && !now.isInstallingSnapshot()) {
+    if (raft.role() instanceof Follower now && !now.isInstallingSnapshot()) {
       raft.notifyShell(new Effects.FetchSnapshot(leader));
       raft.become(new Follower(leader, true));
     }
@@ -54,21 +45,7 @@ final class SnapshotTransfer {
    * @param at the last committed entry that the snapshot includes
    */
   static void end(RaftProtocol raft, Position at) {
-    Invariant.check(
-        !raft.isWhole(),
-        "a snapshot at %s was installed, but the replica did not expect one: %s",
-        at,
-        raft);
-    raft.state = raft.state.table(HardState.Table.WHOLE);
-    raft.entries = LogOutline.after(at);
-    raft.unwritten = List.of();
-    raft.disk = raft.disk.copied(at.index());
-    raft.commitIndex = at.index();
-    raft.lastApplied = at.index();
-    raft.minMatchIndex = 0;
-    if (raft.role instanceof Follower follower) {
-      raft.role = new Follower(follower.leader(), false);
-    }
+    raft.installSnapshot(at);
     raft.leader()
         .ifPresent(
             leader ->

@@ -4,7 +4,9 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +19,9 @@ final class Clones {
           .filter(field -> !Modifier.isStatic(field.getModifiers()))
           .peek(field -> field.setAccessible(true))
           .toList();
+
+  private static final Map<String, Field> BY_NAME =
+      FIELDS.stream().collect(Collectors.toMap(Field::getName, field -> field));
 
   /** Collaborators, and fields that only determine when the timer fires. */
   private static final Set<String> IGNORED =
@@ -32,12 +37,25 @@ final class Clones {
     try {
       RaftProtocol clone =
           new RaftProtocol(
-              log.self, log.members, PersistentState.of(HardState.fresh()), log.stored, () -> 0);
+              log.self(),
+              log.members(),
+              PersistentState.of(HardState.fresh()),
+              log.stored(),
+              () -> 0);
       for (Field field : FIELDS) {
         field.set(clone, field.get(log));
       }
-      clone.wakeAt = log.wakeAt == RaftProtocol.NEVER ? RaftProtocol.NEVER : 1;
+      overwrite(clone, "wakeAt", log.wakeAt() == RaftProtocol.NEVER ? RaftProtocol.NEVER : 1);
       return clone;
+    } catch (IllegalAccessException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Assigns a private field, for a change that no transition of the protocol makes. */
+  static void overwrite(RaftProtocol log, String name, Object value) {
+    try {
+      BY_NAME.get(name).set(log, value);
     } catch (IllegalAccessException e) {
       throw new AssertionError(e);
     }
@@ -49,10 +67,10 @@ final class Clones {
       return List.of();
     }
     try {
-      List<Object> state = new ArrayList<>(List.of(log.wakeAt == RaftProtocol.NEVER));
+      List<Object> state = new ArrayList<>(List.of(log.wakeAt() == RaftProtocol.NEVER));
       for (Field field : FIELDS) {
         if (!IGNORED.contains(field.getName())) {
-          state.add(withRelativeWriteNumbers(field.get(log), log.disk.number()));
+          state.add(withRelativeWriteNumbers(field.get(log), log.disk().number()));
         }
       }
       return state;

@@ -47,7 +47,7 @@ class ConfirmationTest {
   void leaderAsksTheMostPreferredOwnersToConfirmARead() {
     RaftProtocol leader = InitialStates.leader(5, Flaw.NONE).logs[A];
     List<NodeId> owners = IntStream.of(A, 4, 3, 2, B).mapToObj(RaftModel::name).toList();
-    leader.members = new Members(leader.epoch(), owners, List.of());
+    leader.adoptConfiguration(new Members(leader.epoch(), owners, List.of()));
 
     assertThat(leader.on(new Fact.Read(1), 0).messages())
         .extracting(Effects.OutgoingMessage::to)

@@ -46,8 +46,8 @@ class ElectionTest {
   private List<Long> timeouts(int count) {
     List<Long> timeouts = new ArrayList<>();
     while (timeouts.size() < count) {
-      timeouts.add(raft.wakeAt - now);
-      now = raft.wakeAt;
+      timeouts.add(raft.wakeAt() - now);
+      now = raft.wakeAt();
       input(Fact.Signal.TICK);
     }
     return timeouts;
@@ -81,9 +81,9 @@ class ElectionTest {
     input(new Fact.Received(B, new Message(1, 0, new Message.Vote(true))));
     Message rival = new Message(1, 1, new Message.RequestVote(Position.START, false));
     input(new Fact.Received(B, rival));
-    assertThat(raft.wakeAt - now).isGreaterThanOrEqualTo(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
+    assertThat(raft.wakeAt() - now).isGreaterThanOrEqualTo(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
     input(new Fact.PeerGone(C));
     input(new Fact.Received(B, rival));
-    assertThat(raft.wakeAt - now).isLessThan(100);
+    assertThat(raft.wakeAt() - now).isLessThan(100);
   }
 }

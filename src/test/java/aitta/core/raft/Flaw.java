@@ -39,7 +39,7 @@ class Flaw {
    * committed entries before it executes a read.
    */
   Position shown(RaftProtocol log) {
-    return log.entries.at(log.commitIndex);
+    return log.log().at(log.commitIndex());
   }
 
   /** Returns whether a leader serves a forwarded read without asking for confirmations. */

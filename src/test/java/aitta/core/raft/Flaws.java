@@ -40,11 +40,11 @@ final class Flaws {
     @Override
     Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       RaftProtocol log = world.logs[node];
-      if (!(fact instanceof Fact.Persisted) || !(log.role instanceof Leader)) {
+      if (!(fact instanceof Fact.Persisted) || !(log.role() instanceof Leader)) {
         return effects;
       }
       List<Entry> committed = new ArrayList<>(effects.committed());
-      committed.addAll(world.entries(node, log.lastApplied, log.disk.durableIndex()));
+      committed.addAll(world.entries(node, log.lastApplied(), log.disk().durableIndex()));
       return with(effects, committed, effects.notifications());
     }
   }
@@ -82,14 +82,15 @@ final class Flaws {
   private static final class ReadsUndecided extends Flaw {
     @Override
     Position shown(RaftProtocol log) {
-      return log.entries.last();
+      return log.log().last();
     }
   }
 
   private static final class AcceptsAnyTerm extends Flaw {
     @Override
     boolean isConfirmedBy(RaftProtocol log, NodeId follower, Confirmation confirmation) {
-      return log.isConfirmedBy(follower, new Confirmation(confirmation.epoch(), log.state.term()));
+      return log.isConfirmedBy(
+          follower, new Confirmation(confirmation.epoch(), log.state().term()));
     }
   }
 
@@ -176,20 +177,20 @@ final class Flaws {
     @Override
     Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       RaftProtocol log = world.logs[node];
-      if (!(log.role instanceof Leader leader)) {
+      if (!(log.role() instanceof Leader leader)) {
         return effects;
       }
       long[] has =
           leader.peers().values().stream().mapToLong(FollowerProgress::matchIndex).toArray();
       has = Arrays.copyOf(has, has.length + 1);
-      has[has.length - 1] = log.disk.durableIndex();
+      has[has.length - 1] = log.disk().durableIndex();
       Arrays.sort(has);
       long byMajority = has[(has.length - 1) / 2];
-      if (byMajority <= log.lastApplied) {
+      if (byMajority <= log.lastApplied()) {
         return effects;
       }
       List<Entry> committed = new ArrayList<>(effects.committed());
-      committed.addAll(world.entries(node, log.lastApplied, byMajority));
+      committed.addAll(world.entries(node, log.lastApplied(), byMajority));
       return with(effects, committed, effects.notifications());
     }
   }
@@ -217,7 +218,7 @@ final class Flaws {
     Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       boolean isOld =
           fact instanceof Fact.Received received
-              && received.message().epoch() < world.logs[node].state.epoch()
+              && received.message().epoch() < world.logs[node].state().epoch()
               && received.message().body() instanceof Message.Append;
       if (!isOld) {
         return effects;
@@ -258,7 +259,7 @@ final class Flaws {
     @Override
     Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       RaftProtocol log = world.logs[node];
-      if (log.role instanceof Recovering recovery
+      if (log.role() instanceof Recovering recovery
           && recovery.isAccepted()
           && recovery.rounds() > 1) {
         log.others()

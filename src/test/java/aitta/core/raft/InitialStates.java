@@ -102,7 +102,7 @@ final class InitialStates {
   /** Runs an election, and stops before the winner has stored its first entry. */
   private static void elect(RaftModel world, int winner) {
     play(world, Step.Kind.WAKE, winner, 0);
-    for (int i = 0; i < 100 && !(world.logs[winner].role instanceof Leader); i++) {
+    for (int i = 0; i < 100 && !(world.logs[winner].role() instanceof Leader); i++) {
       for (int node = 0; node < world.logs.length; node++) {
         play(world, Step.Kind.WRITE, node, 0);
       }

@@ -23,12 +23,14 @@ class InvariantsTest {
 
   static Stream<Arguments> bugs() {
     return Stream.of(
-        bug("beyond the last entry", raft -> raft.commitIndex++),
-        bug("is applied, but only", raft -> raft.lastApplied++),
-        bug("leads without its own vote", raft -> raft.state = raft.state.vote(7, null)),
         bug(
-            "may have lost data has the role",
-            raft -> raft.state = raft.state.lost(Loss.SUSPECTED)));
+            "beyond the last entry",
+            raft -> Clones.overwrite(raft, "commitIndex", raft.commitIndex() + 1)),
+        bug(
+            "is applied, but only",
+            raft -> Clones.overwrite(raft, "lastApplied", raft.lastApplied() + 1)),
+        bug("leads without its own vote", raft -> raft.beginTerm(7, null)),
+        bug("may have lost data has the role", raft -> raft.suspectLoss(Loss.SUSPECTED)));
   }
 
   private static Arguments bug(String message, Consumer<RaftProtocol> corrupt) {
@@ -41,6 +43,23 @@ class InvariantsTest {
     RaftProtocol raft = soleLeader();
     corrupt.accept(raft);
     assertThatThrownBy(() -> raft.on(Fact.Signal.TICK, 60_000))
+        .isInstanceOf(Invariant.Violation.class)
+        .hasMessageContaining(message);
+  }
+
+  static Stream<Arguments> illegalTransitions() {
+    return Stream.of(
+        bug("beyond the last entry", raft -> raft.commitUpTo(raft.log().lastIndex() + 1)),
+        bug("cannot vote for", raft -> raft.voteFor(new NodeId("b"))),
+        bug("cannot complete recovery", raft -> raft.completeRecovery(raft.state())),
+        bug("did not expect one", raft -> raft.installSnapshot(raft.applied())));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("illegalTransitions")
+  void illegalTransitionFailsAtOnce(String message, Consumer<RaftProtocol> transition) {
+    RaftProtocol raft = soleLeader();
+    assertThatThrownBy(() -> transition.accept(raft))
         .isInstanceOf(Invariant.Violation.class)
         .hasMessageContaining(message);
   }

@@ -100,7 +100,7 @@ class LeadershipTransferTest {
     }
     for (int i = 0; i < 3; i++) {
       input(Fact.Signal.HAND_OVER);
-      assertThat(((Leader) raft.role).transferTarget()).isEqualTo(D);
+      assertThat(((Leader) raft.role()).transferTarget()).isEqualTo(D);
       receive(D, 2, Signal.FIND_LEADER); // D declines.
     }
     assertThat(receive(B, 2, new Appended(last))).contains(Signal.TAKE_OVER);
@@ -140,13 +140,13 @@ class LeadershipTransferTest {
   @Test
   void wipedReplicaRecoversFromTheLeaderEvenIfARemovedReplicaIsUnreachable() {
     long id = start(A, HardState.fresh().lost(Loss.SUSPECTED));
-    assertThat(raft.role).isInstanceOf(Recovering.class);
+    assertThat(raft.role()).isInstanceOf(Recovering.class);
     assertThat(receive(B, 2, new Append(BEGUN, List.of(), 2, 0)))
         .singleElement()
         .isInstanceOf(RecoveryRequest.class);
     receive(B, 2, new RecoveryResponse(id, BEGUN, Holdings.of(BEGUN), false, Loss.NONE));
     input(new Fact.PeerGone(C));
-    assertThat(raft.role).isInstanceOf(Follower.class);
+    assertThat(raft.role()).isInstanceOf(Follower.class);
   }
 
   /**
@@ -169,8 +169,8 @@ class LeadershipTransferTest {
   }
 
   private List<Body> wake() {
-    assertThat(raft.wakeAt).isNotEqualTo(RaftProtocol.NEVER);
-    now = raft.wakeAt;
+    assertThat(raft.wakeAt()).isNotEqualTo(RaftProtocol.NEVER);
+    now = raft.wakeAt();
     return input(Fact.Signal.TICK);
   }
 

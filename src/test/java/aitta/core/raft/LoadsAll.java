@@ -26,7 +26,7 @@ final class LoadsAll implements StoredEntries {
   static Effects on(RaftProtocol raft, Fact fact, long nowMillis) {
     Effects effects = raft.on(fact, nowMillis);
     if (effects.write() != null) {
-      ((LoadsAll) raft.stored).add(effects.write().entries());
+      ((LoadsAll) raft.stored()).add(effects.write().entries());
     }
     return effects;
   }

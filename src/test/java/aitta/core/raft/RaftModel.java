@@ -148,7 +148,7 @@ final class RaftModel {
   boolean isSound(int node) {
     return logs[node] != null
         && logs[node].canLead()
-        && !(logs[node].role instanceof Recovering)
+        && !(logs[node].role() instanceof Recovering)
         && !disks[node].state().isLost()
         && disks[node].state().table() == HardState.Table.WHOLE;
   }
@@ -161,10 +161,10 @@ final class RaftModel {
       case DELIVER, DUPLICATE, DROP -> step.other() < packets.size();
       case WRITE -> writes[node] != null || hasUnloadedEntries(node);
       case CRASH_AFTER_WRITE -> writes[node] != null;
-      case WAKE -> log != null && log.wakeAt != RaftProtocol.NEVER;
+      case WAKE -> log != null && log.wakeAt() != RaftProtocol.NEVER;
       case PROPOSE -> log != null && log.nextProposalPosition().isPresent();
       case PROPOSE_LATE -> log != null && proposalPositions[node] != null;
-      case READ -> log != null && log.role instanceof Leader;
+      case READ -> log != null && log.role() instanceof Leader;
       case COPY -> log != null && copying[node] >= 0 && isSound(copying[node]);
       case START -> log == null && known[node] != null;
       case REPLACE ->
@@ -177,7 +177,7 @@ final class RaftModel {
       case RESTORE_DISK ->
           logs.length > 1 && copies[node] != null && log != null && areOthersSound(node);
       case FIND_BACK, CUT, HEAL -> log != null && step.other() != node;
-      case FIND_GONE -> log != null && step.other() != node && !(log.role instanceof Recovering);
+      case FIND_GONE -> log != null && step.other() != node && !(log.role() instanceof Recovering);
       case CRASH, FIND_SILENT, HAND_OVER, COPY_DISK -> log != null;
     };
   }
@@ -187,13 +187,13 @@ final class RaftModel {
     RaftProtocol log = logs[node];
     return log != null
         && log.isWhole()
-        && log.lastApplied < Math.min(log.commitIndex, log.disk.durableIndex());
+        && log.lastApplied() < Math.min(log.commitIndex(), log.disk().durableIndex());
   }
 
   /** Returns a node's entries from index {@code after} (exclusive) to {@code upTo} (inclusive). */
   List<Entry> entries(int node, long after, long upTo) {
     RaftProtocol log = logs[node];
-    long durable = Math.max(after, log.disk.durableIndex());
+    long durable = Math.max(after, log.disk().durableIndex());
     List<Entry> all =
         new ArrayList<>(durable > after ? disks[node].between(after, durable) : List.of());
     all.addAll(log.unwrittenAfter(durable));
@@ -226,7 +226,7 @@ final class RaftModel {
               node,
               writes[node] == null ? Fact.Signal.TICK : new Fact.Persisted(written(node).number()));
       case WAKE -> {
-        now = Math.max(now, logs[node].wakeAt);
+        now = Math.max(now, logs[node].wakeAt());
         input(node, Fact.Signal.TICK);
       }
       case PROPOSE -> propose(node, logs[node].nextProposalPosition().orElseThrow());
@@ -390,10 +390,11 @@ final class RaftModel {
   }
 
   private void input(int node, Fact fact) {
-    logs[node].stored = reader(node); // A clone would otherwise read the disk of another model.
+    // A clone would otherwise read the disk of another model.
+    Clones.overwrite(logs[node], "stored", reader(node));
     Position last = logs[node].log().last();
     Effects effects = flaw.effects(this, node, fact, logs[node].on(fact, now));
-    if (!last.equals(logs[node].log().last()) || logs[node].role instanceof Recovering) {
+    if (!last.equals(logs[node].log().last()) || logs[node].role() instanceof Recovering) {
       copying[node] = -1;
     }
     if (effects.write() != null) {
@@ -411,7 +412,7 @@ final class RaftModel {
       }
     }
     for (Entry entry : effects.committed()) {
-      promises.applied(entry, logs[node].state.term());
+      promises.applied(entry, logs[node].state().term());
       if (entry.at().equals(proposed[node])) {
         proposed[node] = null;
         promises.answered(entry.at().index());
@@ -420,7 +421,7 @@ final class RaftModel {
     effects.notifications().forEach(notification -> answered(node, notification));
     // A leader responds as soon as its proposal is committed, even if its own disk lacks it.
     if (proposed[node] != null && logs[node].isCommitted(proposed[node])) {
-      promises.applied(new Entry(proposed[node], contents[node]), logs[node].state.term());
+      promises.applied(new Entry(proposed[node], contents[node]), logs[node].state().term());
       promises.answered(proposed[node].index());
     }
     logs[node].nextProposalPosition().ifPresent(position -> proposalPositions[node] = position);
@@ -457,7 +458,7 @@ final class RaftModel {
       for (RaftProtocol log : logs) {
         if (latest != null
             && log != null
-            && log.role instanceof Leader
+            && log.role() instanceof Leader
             && flaw.isConfirmedBy(log, name(node), latest.confirmation())) {
           RaftSafetyChecker.checkFresh(latest.read(), log.applied());
         }

@@ -267,7 +267,7 @@ final class RaftModelChecker {
     while (!slowDisks.get(node) && world.allows(write)) {
       world.play(write);
     }
-    if (world.logs[node] != null && world.logs[node].state.term() % SKIPPED_TERMS > lastTerm) {
+    if (world.logs[node] != null && world.logs[node].state().term() % SKIPPED_TERMS > lastTerm) {
       Part[] from = current.group.parts();
       return new Move(from[node], from[nodes], new BitSet(0));
     }

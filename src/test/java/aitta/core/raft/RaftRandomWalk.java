@@ -145,7 +145,7 @@ final class RaftRandomWalk {
           IntStream.range(0, owners)
               .filter(n -> world.allows(new Step(Step.Kind.WAKE, n, 0)))
               .boxed()
-              .min(Comparator.comparingLong(n -> world.logs[n].wakeAt));
+              .min(Comparator.comparingLong(n -> world.logs[n].wakeAt()));
       if (first.isEmpty()) {
         break;
       }

@@ -97,14 +97,14 @@ final class RaftSafetyChecker {
   }
 
   void checkLeader(int node, RaftProtocol log) {
-    if (log.role instanceof Leader) {
-      Integer other = leaders.putIfAbsent(log.state.term(), node);
-      expect(other == null || other == node, "two leaders in term %s", log.state.term());
+    if (log.role() instanceof Leader) {
+      Integer other = leaders.putIfAbsent(log.state().term(), node);
+      expect(other == null || other == node, "two leaders in term %s", log.state().term());
       if (other == null) {
         for (int i = 0; i < chain.size(); i++) {
-          boolean isDue = terms.get(i) < log.state.term();
+          boolean isDue = terms.get(i) < log.state().term();
           Position at = chain.get(i).at();
-          expect(!isDue || isIn(at, log.entries), "leader %s lacks committed entry %s", log, at);
+          expect(!isDue || isIn(at, log.log()), "leader %s lacks committed entry %s", log, at);
         }
       }
     }
@@ -114,7 +114,7 @@ final class RaftSafetyChecker {
     for (int i = 0; i < logs.length; i++) {
       for (int j = 0; j < i; j++) {
         if (logs[i] != null && logs[j] != null) {
-          checkMatch(logs[i].entries, logs[j].entries);
+          checkMatch(logs[i].log(), logs[j].log());
         }
       }
     }

@@ -134,7 +134,7 @@ class RaftSearchTest {
         .reaching("B wins without the write", leads(B, 2))
         .reaching(
             "C regains the write that it lost",
-            world -> world.logs[C].state.floor().index() == 2 && world.isSound(C));
+            world -> world.logs[C].state().floor().index() == 2 && world.isSound(C));
   }
 
   @Test
@@ -164,7 +164,7 @@ class RaftSearchTest {
             .upToTerm(2)
             .allow(2, START, A, C)
             .allow(1, WAKE, A, B, C)
-            .reaching("B campaigns", world -> world.logs[B].role instanceof Election.Candidate));
+            .reaching("B campaigns", world -> world.logs[B].role() instanceof Election.Candidate));
   }
 
   @Test
@@ -185,7 +185,7 @@ class RaftSearchTest {
         .reaching(
             "D supports B",
             world ->
-                world.logs[B].role instanceof Election.Candidate candidate
+                world.logs[B].role() instanceof Election.Candidate candidate
                     && candidate.votes().contains(RaftModel.name(D)));
   }
 
@@ -235,7 +235,7 @@ class RaftSearchTest {
     return threeSurvivors(7, flaw)
         .allow(1, ACCEPT_LOSS, E)
         .allow(4, WAKE, E)
-        .reaching("E learns of the write", world -> world.logs[E].state.floor().index() == 2);
+        .reaching("E learns of the write", world -> world.logs[E].state().floor().index() == 2);
   }
 
   /** The last three owners survive a forced removal. Two of them, E and F, lack the last write. */
@@ -290,8 +290,8 @@ class RaftSearchTest {
   private static Predicate<RaftModel> leads(int node, long applied) {
     return world ->
         world.logs[node] != null
-            && world.logs[node].role instanceof Leader
-            && world.logs[node].lastApplied == applied;
+            && world.logs[node].role() instanceof Leader
+            && world.logs[node].lastApplied() == applied;
   }
 
   private static void expectSafe(RaftModelChecker search) {

@@ -44,7 +44,7 @@ class RecoveringTest {
         raft,
         D,
         new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE));
-    assertThat(raft.role).isInstanceOf(Recovering.class);
+    assertThat(raft.role()).isInstanceOf(Recovering.class);
 
     Position seven = new Position(1, 1, 7);
     Effects effects =
@@ -61,7 +61,7 @@ class RecoveringTest {
   @Test
   void wipedReplicaWaitsForTheOutgoingReplicaEvenIfAllCurrentRaftLogsAreEmpty() {
     RaftProtocol raft = emptyAmongEmptyOwners();
-    long id = ((Recovering) raft.role).id();
+    long id = ((Recovering) raft.role()).id();
     assertThat(raft.isBlockedByDataLoss()).as("an operator can accept the loss").isTrue();
 
     Position seven = new Position(1, 1, 7);
@@ -123,7 +123,7 @@ class RecoveringTest {
     Members members = new Members(2, List.of(A, B), List.of(A));
     RaftProtocol raft = LoadsAll.start(A, members, saved.lost(Loss.SUSPECTED), () -> 1L << 33);
     raft.on(Fact.Signal.TICK, 0);
-    long id = ((Recovering) raft.role).id();
+    long id = ((Recovering) raft.role()).id();
     RecoveryResponse empty =
         new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE);
 
@@ -160,13 +160,13 @@ class RecoveringTest {
     assertThat(Election.canWin(raft, Set.copyOf(seven))).isFalse();
 
     raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
-    long id = ((Recovering) raft.role).id();
+    long id = ((Recovering) raft.role()).id();
     receive(
         raft,
         B,
         new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE));
     for (int round = 0; round < 10; round++) {
-      raft.on(Fact.Signal.TICK, raft.wakeAt);
+      raft.on(Fact.Signal.TICK, raft.wakeAt());
     }
     Position newest = new Position(1, 1, 200);
     receive(raft, C, new RecoveryResponse(id, newest, Holdings.of(newest), false, Loss.NONE));
@@ -193,7 +193,7 @@ class RecoveringTest {
     for (NodeId peer : List.of(B, C)) {
       receive(raft, peer, new RecoveryResponse(7, newest, Holdings.of(newest), false, ofPeers));
     }
-    assertThat(raft.state.isLost()).isEqualTo(isBlocked);
+    assertThat(raft.state().isLost()).isEqualTo(isBlocked);
   }
 
   @ParameterizedTest
@@ -208,7 +208,7 @@ class RecoveringTest {
     RaftProtocol raft = startAt(at(6), Loss.COPIED, Table.WHOLE, A, B, C);
     receive(raft, B, new RecoveryResponse(7, at(6), Holdings.of(at(6)), false, Loss.COPIED));
     receive(raft, C, new RecoveryResponse(7, at(9), Holdings.of(at(9)), false, Loss.COPIED));
-    assertThat(raft.state.isLost()).isFalse();
+    assertThat(raft.state().isLost()).isFalse();
     assertThat(raft.newest()).as("the oldest log for which A votes").isEqualTo(at(9));
   }
 
@@ -232,7 +232,7 @@ class RecoveringTest {
     assertThat(effects.messages())
         .filteredOn(sent -> sent.message().body() == Message.Signal.LOSS_ACCEPTED)
         .hasSize(isOwn ? 0 : 1);
-    assertThat(raft.state.table()).isEqualTo(isOwn ? Table.INEXACT : table);
+    assertThat(raft.state().table()).isEqualTo(isOwn ? Table.INEXACT : table);
     assertThat(raft.newest()).as("the oldest log for which A votes").isEqualTo(at(20));
   }
 
@@ -241,13 +241,13 @@ class RecoveringTest {
   void repeatedlyAcceptedLossDoesNotLengthenTheElectionTimeout() {
     RaftProtocol raft = startAt(at(7), Loss.NONE, Table.WHOLE, B, A);
     receive(raft, B, new RecoveryResponse(7, at(2), Holdings.of(at(2)), false, Loss.NONE));
-    long timeout = raft.wakeAt;
+    long timeout = raft.wakeAt();
     for (long losses = 1; losses <= 3; losses++) {
-      long now = raft.wakeAt;
+      long now = raft.wakeAt();
       raft.on(Fact.Signal.TICK, now);
       Message accepted = new Message(2, losses << Recovering.TERM_BITS, Message.Signal.FIND_LEADER);
       raft.on(new Fact.Received(B, accepted), now);
-      assertThat(raft.wakeAt - now).isEqualTo(timeout);
+      assertThat(raft.wakeAt() - now).isEqualTo(timeout);
     }
   }
 
@@ -281,7 +281,7 @@ class RecoveringTest {
         raft,
         D,
         new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE));
-    assertThat(raft.role).isInstanceOf(Recovering.class);
+    assertThat(raft.role()).isInstanceOf(Recovering.class);
     return raft;
   }
 

@@ -68,7 +68,7 @@ class SlowReplicasTest {
 
     private void input(NodeId node, Fact fact) {
       RaftProtocol raft = replicas.get(node);
-      long wakeAt = raft.wakeAt;
+      long wakeAt = raft.wakeAt();
       Effects effects = LoadsAll.on(raft, fact, now);
       if (effects.write() != null) {
         schedule(now + diskMillis, node, new Fact.Persisted(effects.write().number()));
