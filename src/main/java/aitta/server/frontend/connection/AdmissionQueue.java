@@ -281,11 +281,6 @@ public final class AdmissionQueue {
     return enter(new Slot(now - unseenNanos(), timeoutNanos, isAbandoned, now), now);
   }
 
-  /** Enqueues a request whose client waits for the whole timeout. */
-  public Slot enter(Duration timeout) {
-    return enter(timeout, () -> false);
-  }
-
   private Slot enter(Slot slot, long now) {
     synchronized (this) {
       if (slot.isExpiredOnEntry) {

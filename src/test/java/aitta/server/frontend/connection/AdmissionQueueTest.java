@@ -38,7 +38,7 @@ class AdmissionQueueTest {
   private Deque<AdmissionQueue.Slot> fill() {
     Deque<AdmissionQueue.Slot> running = new ArrayDeque<>();
     for (int i = 0; i < AdmissionQueue.LEAST; i++) {
-      running.add(queue.enter(DAY));
+      running.add(queue.enter(DAY, () -> false));
     }
     assertThat(running).allMatch(AdmissionQueueTest::runs);
     return running;
@@ -52,7 +52,11 @@ class AdmissionQueueTest {
   void admitsInFifoOrderWhenCpuIsSaturated() {
     Deque<AdmissionQueue.Slot> running = fill();
     List<AdmissionQueue.Slot> slots =
-        new ArrayList<>(List.of(queue.enter(DAY), queue.enter(DAY), queue.enter(DAY)));
+        new ArrayList<>(
+            List.of(
+                queue.enter(DAY, () -> false),
+                queue.enter(DAY, () -> false),
+                queue.enter(DAY, () -> false)));
     work(50);
     assertThat(slots).noneMatch(AdmissionQueue.Slot::isDone);
     running.poll().leave();
@@ -72,7 +76,7 @@ class AdmissionQueueTest {
   private Deque<AdmissionQueue.Slot> manyThatNeedNotWait() {
     Deque<AdmissionQueue.Slot> running = fill();
     for (int i = 0; i < 1000; i++) {
-      running.add(queue.enter(DAY));
+      running.add(queue.enter(DAY, () -> false));
       work(1);
     }
     return running;
@@ -83,7 +87,7 @@ class AdmissionQueueTest {
     Deque<AdmissionQueue.Slot> running = manyThatNeedNotWait();
     for (int i = 0; i < 1000; i++) {
       running.poll().leave();
-      AdmissionQueue.Slot next = queue.enter(DAY);
+      AdmissionQueue.Slot next = queue.enter(DAY, () -> false);
       work(50);
       // If the request is still queued, the concurrency limit has dropped. Abandon the request and
       // stop.
@@ -92,17 +96,17 @@ class AdmissionQueueTest {
       }
       running.add(next);
     }
-    assertThat(queue.enter(DAY).isDone()).isFalse();
+    assertThat(queue.enter(DAY, () -> false).isDone()).isFalse();
     running.forEach(AdmissionQueue.Slot::leave);
     work(0);
-    assertThat(runs(queue.enter(DAY))).isTrue();
+    assertThat(runs(queue.enter(DAY, () -> false))).isTrue();
   }
 
   @Test
   void concurrencyLimitDropsFurtherWhenThreadPoolSchedulingDelayIsLonger() {
     Deque<AdmissionQueue.Slot> running = manyThatNeedNotWait();
     for (int i = 0; i < 2000; i++) {
-      running.add(queue.enter(DAY));
+      running.add(queue.enter(DAY, () -> false));
     }
     assertThat(runAfterMany(running, 10)).isEqualTo(AdmissionQueue.USUAL);
     assertThat(runAfterMany(running, 100)).isEqualTo(AdmissionQueue.LEAST);
@@ -123,7 +127,8 @@ class AdmissionQueueTest {
   @Test
   void burstOfCpuIntensiveRequestsIsNotAdmittedAllAtOnce() {
     fill();
-    List<AdmissionQueue.Slot> burst = Stream.generate(() -> queue.enter(DAY)).limit(100).toList();
+    List<AdmissionQueue.Slot> burst =
+        Stream.generate(() -> queue.enter(DAY, () -> false)).limit(100).toList();
     burst.forEach(slot -> slot.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
     work(0);
     assertThat(burst).filteredOn(AdmissionQueueTest::runs).hasSize(1);
@@ -132,8 +137,8 @@ class AdmissionQueueTest {
   @Test
   void noRequestIsOvertakenWhileNoneHasExpired() {
     Deque<AdmissionQueue.Slot> running = fill();
-    AdmissionQueue.Slot oldest = queue.enter(Duration.ofSeconds(2));
-    AdmissionQueue.Slot newest = queue.enter(Duration.ofSeconds(2));
+    AdmissionQueue.Slot oldest = queue.enter(Duration.ofSeconds(2), () -> false);
+    AdmissionQueue.Slot newest = queue.enter(Duration.ofSeconds(2), () -> false);
     work(1400);
     running.poll().leave();
     work(0);
@@ -145,8 +150,9 @@ class AdmissionQueueTest {
   @ValueSource(booleans = {false, true})
   void servesTheNewestOnceForEachExpiredRequest(boolean isSwept) {
     Deque<AdmissionQueue.Slot> running = fill();
-    AdmissionQueue.Slot expired = queue.enter(Duration.ofSeconds(1));
-    List<AdmissionQueue.Slot> burst = Stream.generate(() -> queue.enter(DAY)).limit(4).toList();
+    AdmissionQueue.Slot expired = queue.enter(Duration.ofSeconds(1), () -> false);
+    List<AdmissionQueue.Slot> burst =
+        Stream.generate(() -> queue.enter(DAY, () -> false)).limit(4).toList();
     work(1000);
     if (isSwept) {
       sweeps.remove().run();
@@ -237,7 +243,8 @@ class AdmissionQueueTest {
     storm.forEach(AdmissionQueue.Slot::leave);
     sweepAfter(CongestionWindow.MEMORY);
 
-    List<AdmissionQueue.Slot> burst = Stream.generate(() -> queue.enter(DAY)).limit(5000).toList();
+    List<AdmissionQueue.Slot> burst =
+        Stream.generate(() -> queue.enter(DAY, () -> false)).limit(5000).toList();
     assertThat(queue.queued()).isPositive();
     sweepAfter(Duration.ofSeconds(1));
     assertThat(burst).noneMatch(slot -> slot.isDone() && !runs(slot));
@@ -256,18 +263,18 @@ class AdmissionQueueTest {
   @Test
   void requestCancelledWhileBeingAdmittedReleasesItsConcurrencySlot() {
     Deque<AdmissionQueue.Slot> running = fill();
-    AdmissionQueue.Slot slot = queue.enter(DAY);
+    AdmissionQueue.Slot slot = queue.enter(DAY, () -> false);
     work(50);
     running.poll().leave(); // The queued request is admitted by the next dispatcher task.
     slot.leave();
     work(0);
-    assertThat(runs(queue.enter(DAY))).isTrue();
+    assertThat(runs(queue.enter(DAY, () -> false))).isTrue();
   }
 
   @Test
   void queuedRequestsAreAdmittedAfterCpuLoadDropsEvenIfNoNewRequestArrives() {
     fill();
-    AdmissionQueue.Slot slot = queue.enter(DAY);
+    AdmissionQueue.Slot slot = queue.enter(DAY, () -> false);
     work(50);
     assertThat(slot).isNotDone();
     sweeps.remove().run();
@@ -280,8 +287,8 @@ class AdmissionQueueTest {
   @Test
   void refusesQueuedRequestAfterThreeQuartersOfItsTimeout() {
     fill();
-    AdmissionQueue.Slot longWait = queue.enter(DAY);
-    AdmissionQueue.Slot shortWait = queue.enter(Duration.ofMillis(400));
+    AdmissionQueue.Slot longWait = queue.enter(DAY, () -> false);
+    AdmissionQueue.Slot shortWait = queue.enter(Duration.ofMillis(400), () -> false);
     work(300);
     sweeps.remove().run();
     assertThat(shortWait).isNotDone();
@@ -296,7 +303,7 @@ class AdmissionQueueTest {
   @Test
   void requestThatExpiresWhileItIsBeingAdmittedIsRefused() {
     Deque<AdmissionQueue.Slot> running = fill();
-    AdmissionQueue.Slot slot = queue.enter(Duration.ofSeconds(2));
+    AdmissionQueue.Slot slot = queue.enter(Duration.ofSeconds(2), () -> false);
     running.poll().leave();
     work(6000);
     assertThat(slot).isCompletedWithValue(false);
@@ -306,11 +313,12 @@ class AdmissionQueueTest {
   @Test
   void configuredMaximumCoversRequestsAndTheirExtraSlots() {
     AdmissionQueue small = new AdmissionQueue(tasks::add, sweeps::add, () -> now, () -> 0, 3);
-    AdmissionQueue.Slot batch = small.enter(DAY);
+    AdmissionQueue.Slot batch = small.enter(DAY, () -> false);
     assertThat(batch.tryAddSlot()).isTrue();
-    assertThat(runs(small.enter(DAY))).isTrue();
+    assertThat(runs(small.enter(DAY, () -> false))).isTrue();
     assertThat(batch.tryAddSlot()).isFalse();
-    List<AdmissionQueue.Slot> more = Stream.generate(() -> small.enter(DAY)).limit(3).toList();
+    List<AdmissionQueue.Slot> more =
+        Stream.generate(() -> small.enter(DAY, () -> false)).limit(3).toList();
     work(0);
     assertThat(more).noneMatch(AdmissionQueue.Slot::isDone);
     batch.leave();

@@ -89,7 +89,9 @@ class OverloadTest {
   @Test
   void queuedRequestRunsOnlyIfItsClientIsStillWaiting() throws Exception {
     List<AdmissionQueue.Slot> running =
-        Stream.generate(() -> http.admission.enter(TestLimits.REQUEST)).limit(REQUESTS).toList();
+        Stream.generate(() -> http.admission.enter(TestLimits.REQUEST, () -> false))
+            .limit(REQUESTS)
+            .toList();
     String patientGet = TestHttpServer.request("GET /v1/buckets/b/keys/k?timeout=60s", "");
     try (RawConnection staying = http.connect().send(patientGet)) {
       RawConnection leaving = http.connect().send(patientGet);
@@ -105,7 +107,9 @@ class OverloadTest {
   @Test
   void busyNodeNeverRunsTheBodyOfAnAmbiguousRequest() throws Exception {
     List<AdmissionQueue.Slot> running =
-        Stream.generate(() -> http.admission.enter(TestLimits.REQUEST)).limit(REQUESTS).toList();
+        Stream.generate(() -> http.admission.enter(TestLimits.REQUEST, () -> false))
+            .limit(REQUESTS)
+            .toList();
     String hidden = TestHttpServer.request("DELETE /v1/buckets/b/keys/k", "");
     try (RawConnection client = http.connect()) {
       client.send(
@@ -163,7 +167,9 @@ class OverloadTest {
       upload.send("a");
       Awaitility.await().until(() -> http.server.open() == 1 && http.admission.usedSlots() == 0);
       List<AdmissionQueue.Slot> running =
-          Stream.generate(() -> http.admission.enter(TestLimits.REQUEST)).limit(REQUESTS).toList();
+          Stream.generate(() -> http.admission.enter(TestLimits.REQUEST, () -> false))
+              .limit(REQUESTS)
+              .toList();
       upload.send("b");
       Awaitility.await().until(() -> http.admission.queued() == 1);
       assertThat(http.backend.requests).isEmpty();

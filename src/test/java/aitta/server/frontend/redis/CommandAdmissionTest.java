@@ -35,7 +35,7 @@ class CommandAdmissionTest {
 
   @BeforeEach
   void occupyTheSlot() {
-    running = REDIS.admission.enter(HOUR);
+    running = REDIS.admission.enter(HOUR, () -> false);
     assertThat(running.join()).isTrue();
   }
 
