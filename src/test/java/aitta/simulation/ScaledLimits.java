@@ -1,11 +1,11 @@
 package aitta.simulation;
 
-import aitta.core.strong.request.RequestExecutor;
 import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.node.EngineLimits;
 import aitta.server.strong.replica.RaftDiskBudget;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.config.TimeLimits;
 import aitta.server.support.config.TombstoneSettings;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.Pace;
@@ -81,7 +81,7 @@ final class ScaledLimits {
         new RaftDiskBudget(logBytes, 128, isDiskFull),
         EngineLimits.Raft.MIN_BATCH_BYTES / divisor,
         SnapshotChunk.DEFAULT_BYTES / divisor,
-        RequestExecutor.MAX_RUN_TIME);
+        TimeLimits.DEFAULT.requestRunTime());
   }
 
   /** Returns a throttle that never delays a response. */

@@ -6,7 +6,7 @@ import aitta.server.cluster.control.ControlRequests;
 import aitta.server.cluster.control.Topic;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,8 +26,8 @@ record SimulatedControlRequests(SharedContext shared, Timeline timeline, Executo
   }
 
   @Override
-  public TimeFactor timeFactor() {
-    return TimeFactor.ONE;
+  public TimeLimits timeLimits() {
+    return TimeLimits.DEFAULT;
   }
 
   @Override

@@ -29,7 +29,7 @@ import aitta.server.store.RequestScope;
 import aitta.server.store.feed.Feeds;
 import aitta.server.store.feed.Watchers;
 import aitta.server.store.sharding.RangeSteward;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -214,7 +214,7 @@ final class SimulatedProcess {
   }
 
   private void exchangePhases() {
-    ControlPlane control = new ControlPlane(shared, TimeFactor.ONE);
+    ControlPlane control = new ControlPlane(shared, TimeLimits.DEFAULT);
     answers.by(control);
     PhaseExchange exchange =
         new PhaseExchange(
@@ -233,7 +233,9 @@ final class SimulatedProcess {
     metadata.watch(exchange::viewChanged);
     every(PhaseExchange.INTERVAL, exchange::tick);
     if (cluster.has(Option.DISK_WATCH) && cluster.bug().watchesDisks()) {
-      every(DiskWatch.INTERVAL, new DiskWatch(peers, control, this::probeDisk)::tick);
+      every(
+          TimeLimits.DEFAULT.diskWatchInterval(),
+          new DiskWatch(peers, control, this::probeDisk)::tick);
     }
   }
 

@@ -36,7 +36,7 @@ import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.StoredRaftLogs;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import java.util.List;
 import java.util.Map;
@@ -144,7 +144,7 @@ final class WholeNodeData implements Part {
                     report(failure);
                   }
                 }));
-    ControlPlane control = new ControlPlane(shared, TimeFactor.ONE);
+    ControlPlane control = new ControlPlane(shared, TimeLimits.DEFAULT);
     // The clients use a bucket only once it is strong, so it has no requests, hints or keys before.
     consistency =
         new ConsistencyChange(

@@ -1,6 +1,6 @@
 package aitta.testing;
 
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.time.Duration;
 
 /**
@@ -26,8 +26,8 @@ public final class TestLimits {
   /** The timeout of a request, which is the largest that the API allows. */
   public static final Duration REQUEST = Duration.ofSeconds(60);
 
-  /** Extends the limits of a node that have no setting of their own. */
-  public static final TimeFactor FACTOR = new TimeFactor(30);
+  /** The limits of a node that have no setting of their own. */
+  public static final TimeLimits NODE = new TimeLimits(30);
 
   /** The limits of a test node, as the start of its configuration file. */
   public static final String NODE_CONFIG =
@@ -35,7 +35,7 @@ public final class TestLimits {
       aitta.request { timeout = %ss, time-factor = %s }
       aitta.http { body-timeout = 10m, stream-timeout = 10m, idle-timeout = 1h }
       """
-          .formatted(REQUEST.toSeconds(), FACTOR.value());
+          .formatted(REQUEST.toSeconds(), NODE.factor());
 
   /**
    * Further limits for a cluster in which no node fails. Its nodes never give up on a slow peer:

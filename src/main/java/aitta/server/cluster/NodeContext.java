@@ -11,9 +11,8 @@ import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.server.support.config.Settings;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.server.support.memory.Accounts;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -45,10 +44,9 @@ public record NodeContext(
     ActorRef<SettingsKeeper.Command> settingsKeeper,
     ActorRef<Membership.Command> membership,
     ActorRef<RingKeeper.Command> keeper) {
-  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(5);
 
-  public TimeFactor timeFactor() {
-    return settings.request().timeFactor();
+  public TimeLimits timeLimits() {
+    return settings.request().timeLimits();
   }
 
   /**
@@ -63,7 +61,7 @@ public record NodeContext(
     return AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(
             settingsKeeper,
             replyTo -> new SettingsKeeper.Change(SettingsTable.NODES, changes, replyTo),
-            timeFactor().dilate(CHANGE_TIMEOUT),
+            timeLimits().settingsChange(),
             scheduler)
         .thenApply(changed -> runtimeSettings.values());
   }

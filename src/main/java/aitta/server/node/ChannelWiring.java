@@ -45,7 +45,7 @@ final class ChannelWiring {
     Channels channels =
         new Channels(
             peers,
-            node.timeFactor(),
+            node.timeLimits(),
             node.view().get().start(),
             new Derived<>(node.view(), ChannelWiring::reachablePeers),
             sharing,

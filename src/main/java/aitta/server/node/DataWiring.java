@@ -164,7 +164,7 @@ final class DataWiring {
     PeerRequests peerRequests = new PeerRequests();
     Relays relays = createRelays(network.transport(), clock);
     shared = connect(network.transport(), relays, peerRequests, clock);
-    control = new ControlPlane(shared, settings.request().timeFactor());
+    control = new ControlPlane(shared, settings.request().timeLimits());
     reports = new NodeReports(clock::nanos);
     drain = new Drain(shared, settings.node().drainTime());
     throttling = TransferRates.start(system, clock, node.runtimeSettings());
@@ -275,7 +275,7 @@ final class DataWiring {
         wiring.routes(),
         reports,
         new RepairReports(
-            peers, owners, () -> reports.hintTargets(node.view().get()), control.timeFactor()),
+            peers, owners, () -> reports.hintTargets(node.view().get()), control.timeLimits()),
         new ReplicaReports(
             control,
             owners,
@@ -356,7 +356,7 @@ final class DataWiring {
                         journal.probe(),
                         CompletableFuture.runAsync(() -> DiskMonitor.fsyncIn(directory), blocking))
                     : journal.probe());
-    Duration interval = control.timeFactor().dilate(DiskWatch.INTERVAL);
+    Duration interval = control.timeLimits().diskWatchInterval();
     Supervision.every(system, DispatcherSelector.defaultDispatcher(), interval, watch::tick);
   }
 

@@ -1,6 +1,5 @@
 package aitta.server.node;
 
-import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.settings.RuntimeSetting;
@@ -99,7 +98,7 @@ public record EngineLimits(
           new RaftDiskBudget(logBytes, ranges, storage::isFull),
           MIN_BATCH_BYTES,
           (int) batchBytes,
-          node.timeFactor().dilate(RequestExecutor.MAX_RUN_TIME));
+          node.timeLimits().requestRunTime());
     }
   }
 

@@ -40,8 +40,6 @@ import org.jspecify.annotations.Nullable;
 public final class FrontEnds implements Part {
   private static final Duration STOP_TIMEOUT = Duration.ofMillis(3500);
 
-  private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(3);
-
   private final Settings settings;
   private final Supplier<@Nullable DataPlane> dataPlane;
   private final NodeMetrics metrics;
@@ -76,7 +74,7 @@ public final class FrontEnds implements Part {
             settings.limits().maxValueBytes(),
             settings.request().timeout(),
             settings.http().maxRequestsInFlight(),
-            settings.request().timeFactor().dilate(HEAD_TIMEOUT),
+            settings.request().timeLimits().httpHead(),
             settings.http().bodyTimeout(),
             settings.http().minBodyRate(),
             settings.memory().maxConnections(),
@@ -89,7 +87,7 @@ public final class FrontEnds implements Part {
                 Set.copyOf(List.of(settings.cluster().host(), settings.node().id().value())),
                 settings.http().serverNames()),
             settings.http().allowedOrigins(),
-            settings.request().timeFactor(),
+            settings.request().timeLimits(),
             System::nanoTime);
     ActorSystem<?> system = guardian.getSystem();
     DataPlane data = dataPlane.get();

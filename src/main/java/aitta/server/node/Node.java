@@ -26,7 +26,7 @@ import aitta.server.cluster.settings.SettingsSerializer;
 import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.Settings;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.server.support.memory.Accounts;
 import java.io.IOException;
 import java.time.Duration;
@@ -162,7 +162,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
                     },
                     () -> Instant.ofEpochMilli(process.clock().ownMillis()),
                     settings.maxClockSkew(),
-                    () -> pushFactor(Objects.requireNonNull(board.get())))),
+                    () -> pushTimeout(Objects.requireNonNull(board.get())))),
             "settings-keeper",
             blocking);
     Membership.Setup setup =
@@ -195,7 +195,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
             directory,
             board::get,
             () -> readiness,
-            new BucketRegistry(system, settingsKeeper, snapshot, settings.request().timeFactor()),
+            new BucketRegistry(
+                system, settingsKeeper, snapshot, settings.request().timeLimits().bucketChange()),
             runtimeSettings,
             settingsKeeper,
             membership,
@@ -217,10 +218,10 @@ public final class Node extends AbstractBehavior<Node.Command> {
   }
 
   /** A change of settings gives extra time to slow nodes, but not to unreachable ones. */
-  private TimeFactor pushFactor(ClusterView view) {
+  private Duration pushTimeout(ClusterView view) {
     return view.peers().keySet().stream().allMatch(view::isDirect)
-        ? wiring.process().settings().request().timeFactor()
-        : TimeFactor.ONE;
+        ? wiring.process().settings().request().timeLimits().settingsPush()
+        : TimeLimits.DEFAULT.settingsPush();
   }
 
   @Override

@@ -63,9 +63,6 @@ public final class ClusterStore implements Store {
    */
   private record Codecs(ContextTokens tokens, FeedCursors cursors) {}
 
-  /** Shorter than the 30 s for which a client waits for a change of consistency. */
-  private static final Duration ELECT_WITHIN = Duration.ofSeconds(28);
-
   private final NodeContext node;
   private final Supplier<@Nullable Services> services;
   private final Administration administration;
@@ -206,7 +203,7 @@ public final class ClusterStore implements Store {
 
   /** Elects the leaders of a new strong bucket, so that its first requests do not wait for that. */
   private <T> CompletionStage<T> withLeaders(String bucket, T reply, long startNanos) {
-    Duration limit = node.timeFactor().dilate(ELECT_WITHIN);
+    Duration limit = node.timeLimits().firstElections();
     Duration left = limit.minusNanos(System.nanoTime() - startNanos);
     if (reply instanceof NodeReply.Given && properties(bucket).strong() && left.toMillis() > 0) {
       Stream<Key> keys = properties(bucket).spread().keyInEachRange(bucket, ranges());

@@ -7,7 +7,6 @@ import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Notice;
 import aitta.core.strong.row.RefusedError;
 import aitta.core.strong.row.RerunError;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface RequestExecutor {
-  /** Maximum run time of a request on a worker thread, before the time factor is applied. */
-  Duration MAX_RUN_TIME = Duration.ofSeconds(5);
 
   /**
    * Executes a request. The result may depend only on the stored objects and on {@link

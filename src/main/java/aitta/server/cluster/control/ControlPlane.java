@@ -6,7 +6,7 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.concurrent.Stages;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,12 +31,12 @@ public final class ControlPlane implements ControlRequests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
 
   private final SharedContext shared;
-  private final TimeFactor timeFactor;
+  private final TimeLimits timeLimits;
   private final Map<String, Function<String, CompletionStage<String>>> topics = new HashMap<>();
 
-  public ControlPlane(SharedContext shared, TimeFactor timeFactor) {
+  public ControlPlane(SharedContext shared, TimeLimits timeLimits) {
     this.shared = shared;
-    this.timeFactor = timeFactor;
+    this.timeLimits = timeLimits;
   }
 
   /**
@@ -91,20 +91,20 @@ public final class ControlPlane implements ControlRequests {
   }
 
   @Override
-  public TimeFactor timeFactor() {
-    return timeFactor;
+  public TimeLimits timeLimits() {
+    return timeLimits;
   }
 
   @Override
   public <Q, R> CompletionStage<ControlOutcome<R>> ask(
       NodeId node, Topic<Q, R> topic, Q request, int millis) {
-    return ask(node, topic, request, millis, timeFactor);
+    return ask(node, topic, request, millis, timeLimits);
   }
 
-  /** Sends a request with another time factor, for a timeout that the client has chosen. */
+  /** Sends a request with other limits, for a timeout that the client has chosen. */
   public <Q, R> CompletionStage<ControlOutcome<R>> ask(
-      NodeId node, Topic<Q, R> topic, Q request, int millis, TimeFactor factor) {
-    return request(node, topic, request, millis, factor).thenApply(topic::outcomeOf);
+      NodeId node, Topic<Q, R> topic, Q request, int millis, TimeLimits limits) {
+    return request(node, topic, request, millis, limits).thenApply(topic::outcomeOf);
   }
 
   /**
@@ -124,7 +124,7 @@ public final class ControlPlane implements ControlRequests {
 
     Set<NodeId> members = new TreeSet<>(nodes);
     List<NodeId> asked = members.stream().filter(this::isReachable).toList();
-    return Stages.fanOut(asked, node -> request(node, topic, request, millis, timeFactor))
+    return Stages.fanOut(asked, node -> request(node, topic, request, millis, timeLimits))
         .thenApplyAsync(
             responses -> {
               SortedMap<String, R> byNode = new TreeMap<>();
@@ -145,8 +145,8 @@ public final class ControlPlane implements ControlRequests {
   }
 
   private <Q, R> CompletableFuture<PeerMessage.PeerResponse> request(
-      NodeId node, Topic<Q, R> topic, Q request, int millis, TimeFactor factor) {
-    return new DilatedRequests(shared.peers(), shared.owners(), factor)
+      NodeId node, Topic<Q, R> topic, Q request, int millis, TimeLimits limits) {
+    return new DilatedRequests(shared.peers(), shared.owners(), limits)
         .request(node, id -> topic.message(id, request), millis);
   }
 }

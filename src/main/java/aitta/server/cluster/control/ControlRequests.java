@@ -1,7 +1,7 @@
 package aitta.server.cluster.control;
 
 import aitta.core.model.NodeId;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -14,9 +14,9 @@ public interface ControlRequests {
 
   boolean isReachable(NodeId node);
 
-  /** Returns the factor by which {@link #ask} extends its timeout while the node is reachable. */
-  default TimeFactor timeFactor() {
-    return TimeFactor.ONE;
+  /** Returns this node's limits; {@link #ask} applies {@link TimeLimits#whileReachable}. */
+  default TimeLimits timeLimits() {
+    return TimeLimits.DEFAULT;
   }
 
   /** Sends a request to a node, and waits at most {@code millis} for its response. */

@@ -5,7 +5,6 @@ import aitta.server.cluster.control.Topic.Codec;
 import aitta.server.cluster.control.Topic.Empty;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.Phase;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,9 +34,6 @@ public final class DiskWatch {
      */
     CompletableFuture<?> probe(boolean withFsync);
   }
-
-  /** The time between two calls of {@link #tick}. Each call starts at most one round. */
-  public static final Duration INTERVAL = Duration.ofMillis(100);
 
   /** The rounds that a probe may take, because it can queue behind two fsyncs. */
   private static final int ALLOWED_ROUNDS = 3;
@@ -77,7 +73,7 @@ public final class DiskWatch {
     control.on(PROBE, any -> probeForPeer());
   }
 
-  /** Advances the race without blocking. */
+  /** Advances the race without blocking. Each call starts at most one round. */
   public synchronized void tick() {
     now++;
     if (round != null) {

@@ -43,7 +43,7 @@ public final class PhaseExchange {
   public PhaseExchange(Peers peers, ControlPlane control, Consumer<NodeId> onChange) {
     this.peers = peers;
     phases = peers.phases();
-    maxSilenceNanos = control.timeFactor().dilate(Peers.SUSPECT_AFTER).toNanos();
+    maxSilenceNanos = control.timeLimits().whileReachable(Peers.SUSPECT_AFTER).toNanos();
 
     control.on(
         TOPIC,

@@ -1,7 +1,6 @@
 package aitta.server.cluster.settings;
 
 import aitta.server.support.concurrent.Stages;
-import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -17,9 +16,7 @@ public record BucketRegistry(
     ActorSystem<?> system,
     ActorRef<SettingsKeeper.Command> keeper,
     BucketSnapshot snapshot,
-    TimeFactor timeFactor) {
-  /** The timeout for a change, which waits for the local disk and briefly for the other nodes. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    Duration changeTimeout) {
 
   /** Returns a bucket's current properties, with defaults for those that were never set. */
   public BucketProperties propertiesOf(String bucket) {
@@ -49,7 +46,7 @@ public record BucketRegistry(
             AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(
                 keeper,
                 replyTo -> new SettingsKeeper.Change(bucket, change.changes(), replyTo),
-                timeFactor.dilate(TIMEOUT),
+                changeTimeout,
                 system.scheduler()))
         .thenApply(texts -> BucketProperties.of(bucket, BucketProperties.of(texts)));
   }
@@ -64,7 +61,7 @@ public record BucketRegistry(
         AskPattern.<SettingsKeeper.Command, SettingsTable>askWithStatus(
             keeper,
             replyTo -> new SettingsKeeper.Merge(bucket, received, replyTo),
-            timeFactor.dilate(TIMEOUT),
+            changeTimeout,
             system.scheduler()));
   }
 }

@@ -2,7 +2,6 @@ package aitta.server.cluster.settings;
 
 import aitta.core.version.HybridTime;
 import aitta.server.support.concurrent.ReplicatorClient;
-import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -43,12 +42,6 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
 
   private static final Duration COALESCE = Duration.ofMillis(100);
   private static final Duration RETRY = Duration.ofSeconds(2);
-
-  /**
-   * How long a change waits for other nodes to acknowledge it. Nodes that do not respond receive it
-   * later through gossip.
-   */
-  private static final Duration PUSH = Duration.ofMillis(800);
 
   /**
    * Receives the values of a scope (a bucket, or the cluster-wide settings) at startup and after
@@ -128,7 +121,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
    *
    * @param maxSkew the tolerated clock skew; a received timestamp that is further in the future
    *     does not advance the actor's hybrid logical clock
-   * @param pushFactor extends the time for which a change waits for the other nodes
+   * @param pushTimeout supplies the time for which a change waits for the other nodes
    */
   public record Setup(
       SettingsFile file,
@@ -136,7 +129,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
       Listener listener,
       InstantSource clock,
       Duration maxSkew,
-      Supplier<TimeFactor> pushFactor) {}
+      Supplier<Duration> pushTimeout) {}
 
   /** Returns the actor's behavior. */
   public static Behavior<Command> create(Setup setup) {
@@ -281,7 +274,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     SettingsTable changed = table.only(scope);
     replicator.update(
         new PartKey(SettingsTable.partOf(scope)),
-        new Replicator.WriteAll(setup.pushFactor().get().dilate(PUSH)),
+        new Replicator.WriteAll(setup.pushTimeout().get()),
         known -> known.mergeData(changed),
         response -> new Pushed(response, changed.values(scope), client));
   }

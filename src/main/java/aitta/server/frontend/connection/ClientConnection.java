@@ -55,7 +55,7 @@ public final class ClientConnection {
     this.address = address;
     this.localAddress = localAddress;
     this.limits = limits;
-    this.pace = new ClientPace(limits.timeFactor());
+    this.pace = new ClientPace(limits.timeLimits());
     this.usedNanos = now();
   }
 

@@ -1,11 +1,11 @@
 package aitta.server.frontend.connection;
 
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Detects a client that keeps others from memory, because it is slow to finish its request or to
@@ -13,28 +13,24 @@ import java.util.concurrent.TimeUnit;
  * thread-safe.
  */
 final class ClientPace {
-  /** A client that transfers this many bytes within {@link #PERIOD_NANOS} is fast enough. */
+  /** A client that transfers this many bytes within a period is fast enough. */
   static final int ENOUGH_BYTES = 512 << 10;
-
-  static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**
    * A permit below this size is rarely the cause of a shortage. It counts only if its account has
-   * served no waiting request for {@link #LONG_PERIOD_NANOS}.
+   * served no waiting request for {@link TimeLimits#smallTransferPeriod}.
    */
   private static final int LARGE_BYTES = 256 << 10;
-
-  static final long LONG_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The state at the start of a period. */
   private record Mark(long nanos, long transferred, Account.Contention contention) {}
 
   private final Map<Permit, Mark> awaiting = new HashMap<>();
-  private final TimeFactor timeFactor;
+  private final TimeLimits timeLimits;
   private long transferred;
 
-  ClientPace(TimeFactor timeFactor) {
-    this.timeFactor = timeFactor;
+  ClientPace(TimeLimits timeLimits) {
+    this.timeLimits = timeLimits;
   }
 
   void transferred(int bytes) {
@@ -65,10 +61,11 @@ final class ClientPace {
       Permit permit = entry.getKey();
       Mark start = entry.getValue();
       boolean isLarge = permit.bytes() >= LARGE_BYTES || permit.hasTurn();
-      long periodNanos = (isLarge ? PERIOD_NANOS : LONG_PERIOD_NANOS) * timeFactor.value();
+      Duration period =
+          isLarge ? timeLimits.largeTransferPeriod() : timeLimits.smallTransferPeriod();
       if (permit.isWaiting()) {
         entry.setValue(mark(permit, nowNanos)); // The node is not reading this client's input.
-      } else if (nowNanos - start.nanos() >= periodNanos) {
+      } else if (nowNanos - start.nanos() >= period.toNanos()) {
         Mark end = mark(permit, nowNanos);
         Account.Contention before = start.contention();
         Account.Contention after = end.contention();

@@ -1,6 +1,6 @@
 package aitta.server.frontend.connection;
 
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -63,7 +63,7 @@ public final class ClientPort {
    *     then makes further clients wait until a connection closes or is idle enough to be closed
    * @param head the timeout for the head of a request, counted from its first byte
    * @param idle how long a client may send no request, or read nothing of its response
-   * @param timeFactor extends the limits of {@link ClientPace}
+   * @param timeLimits provides the periods of {@link ClientPace}
    * @param nanos a monotonic clock
    * @param unseenNanos see {@link PauseDetector#unseenNanos}
    */
@@ -71,7 +71,7 @@ public final class ClientPort {
       int connections,
       Duration head,
       Duration idle,
-      TimeFactor timeFactor,
+      TimeLimits timeLimits,
       LongSupplier nanos,
       LongSupplier unseenNanos) {
     /** The value of a timeout that is turned off. */

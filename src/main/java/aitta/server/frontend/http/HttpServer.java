@@ -12,7 +12,6 @@ import aitta.server.frontend.http.request.BodyReader;
 import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.store.Store;
-import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
 import java.net.InetAddress;
@@ -37,8 +36,6 @@ import org.apache.pekko.util.ByteString;
  * The node's HTTP server. Assembles the request pipeline, binds the port and shuts down gracefully.
  */
 public final class HttpServer {
-  /** How long after a request's own timeout the server still waits for the store to respond. */
-  private static final Duration GRACE = Duration.ofSeconds(5);
 
   /** How often the server checks whether the access token of an open change feed was revoked. */
   private static final Duration TOKEN_CHECK_INTERVAL = Duration.ofMillis(500);
@@ -48,9 +45,7 @@ public final class HttpServer {
   /** So few connections need no share of the memory or file descriptors for clients. */
   private static final int MANAGEMENT_CONNECTIONS = 64;
 
-  /**
-   * How long shutdown waits for the final responses to be written before it closes the connections.
-   */
+  /** How often shutdown checks whether the final responses have been written. */
   private static final Duration FLUSH = Duration.ofMillis(100);
 
   private final ActorSystem system;
@@ -59,7 +54,7 @@ public final class HttpServer {
   private final BodyMemory memory;
   private final ClientPort server;
   private final Function<Integer, CompletionStage<ClientPort>> management;
-  private final TimeFactor timeFactor;
+  private final Duration maxFlush;
   private final AtomicReference<CompletableFuture<Done>> stopped = new AtomicReference<>();
 
   private HttpServer(
@@ -68,14 +63,14 @@ public final class HttpServer {
       BodyMemory memory,
       ClientPort server,
       Function<Integer, CompletionStage<ClientPort>> management,
-      TimeFactor timeFactor) {
+      Duration maxFlush) {
     this.system = system;
     this.handler = handlers.api();
     this.feeds = handlers.feeds();
     this.memory = memory;
     this.server = server;
     this.management = management;
-    this.timeFactor = timeFactor;
+    this.maxFlush = maxFlush;
   }
 
   /**
@@ -111,7 +106,13 @@ public final class HttpServer {
             layers.around(handlers.api()))
         .thenApply(
             port ->
-                new HttpServer(system, handlers, memory, port, management, settings.timeFactor()));
+                new HttpServer(
+                    system,
+                    handlers,
+                    memory,
+                    port,
+                    management,
+                    settings.timeLimits().shutdownFlush()));
   }
 
   /**
@@ -164,7 +165,7 @@ public final class HttpServer {
         connections,
         settings.headTimeout(),
         settings.idleTimeout(),
-        settings.timeFactor(),
+        settings.timeLimits(),
         settings.nanos(),
         admission::unseenNanos);
   }
@@ -180,7 +181,7 @@ public final class HttpServer {
       Telemetry telemetry,
       Protection protection) {
     Materializer materializer = SystemMaterializer.get(system).materializer();
-    StoreCall storeCall = new StoreCall(memory, GRACE, settings.timeFactor());
+    StoreCall storeCall = new StoreCall(memory, settings.timeLimits()::storeResponse);
     BodyReader bodies = BodyReader.of(materializer, memory, settings);
     AccessGuard guard = new AccessGuard(protection, settings.names(), settings.allowedOrigins());
     OpenFeeds feeds = new OpenFeeds(guard);
@@ -236,7 +237,7 @@ public final class HttpServer {
     handler.close();
     server.unbind();
     drained(deadline)
-        .thenCompose(done -> flushed(timeFactor.value()))
+        .thenCompose(done -> flushed(maxFlush))
         .thenCompose(done -> server.close())
         .whenComplete((done, failure) -> mine.complete(Done.getInstance()));
     return mine;
@@ -258,14 +259,14 @@ public final class HttpServer {
     return Patterns.after(POLL, system, () -> drained(deadline));
   }
 
-  /** Waits once for {@link #FLUSH}, and at most {@code times} times while a response is unsent. */
-  private CompletionStage<Done> flushed(int times) {
+  /** Waits once for {@link #FLUSH}, and up to {@code left} while a response is unsent. */
+  private CompletionStage<Done> flushed(Duration left) {
     return Patterns.after(
         FLUSH,
         system,
         () ->
-            times > 1 && handler.isSendingLastResponses()
-                ? flushed(times - 1)
+            left.compareTo(FLUSH) > 0 && handler.isSendingLastResponses()
+                ? flushed(left.minus(FLUSH))
                 : CompletableFuture.completedFuture(Done.getInstance()));
   }
 }

@@ -4,7 +4,7 @@ import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespReader;
 import aitta.server.frontend.redis.protocol.RespWriter;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.time.Duration;
@@ -59,20 +59,11 @@ final class RedisConnection extends TimerGraphStageLogic {
    */
   private static final Duration READ_AHEAD_DELAY = Duration.ofMillis(100);
 
-  /**
-   * The connection is closed if the client reads no reply for this long and there is no memory to
-   * buffer further commands.
-   */
-  private static final Duration UNREAD_REPLY_TIMEOUT = Duration.ofSeconds(10);
-
   /** The size in bytes of the input that a connection may keep when it passes the turn on. */
   private static final int MAX_INPUT_WITHOUT_TURN = 256 << 10;
 
   /** A subscriber may have this many bytes of messages waiting even if memory has run out. */
   private static final int TOLERATED_MESSAGES = 256 << 10;
-
-  /** The time that a new client has to authenticate before its connection is closed. */
-  private static final Duration AUTH_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * While the node has memory to spare, the connection reads this many bytes ahead. If a client
@@ -109,7 +100,7 @@ final class RedisConnection extends TimerGraphStageLogic {
 
   private final CommandRunner runner;
   private final RedisTraffic traffic;
-  private final TimeFactor timeFactor;
+  private final TimeLimits timeLimits;
   private final ClientConnection client;
   private final Inlet<ByteString> in;
   private final Outlet<ByteString> out;
@@ -154,7 +145,7 @@ final class RedisConnection extends TimerGraphStageLogic {
     this.out = shape.out();
     this.runner = runner;
     this.traffic = runner.traffic();
-    this.timeFactor = runner.settings().request().timeFactor();
+    this.timeLimits = runner.settings().request().timeLimits();
     this.client = client;
     this.memory = new ConnectionMemory(traffic, this::wake);
     this.session = new Session(client, runner, memory, this::wake);
@@ -168,7 +159,7 @@ final class RedisConnection extends TimerGraphStageLogic {
     setKeepGoing(true); // Commands may still be waiting when both directions have ended.
     traffic.opened(session);
     if (session.requiresToken()) {
-      scheduleOnce(Timer.AUTHENTICATION, timeFactor.dilate(AUTH_TIMEOUT));
+      scheduleOnce(Timer.AUTHENTICATION, timeLimits.redisAuthentication());
     }
     client.whenInputEnds(() -> inStage.invoke(this::onClientEnded));
     client.whenClosed(this::wake);
@@ -325,7 +316,7 @@ final class RedisConnection extends TimerGraphStageLogic {
     } else if ((session.blockingState().isBlocked() || unreadNanos >= READ_AHEAD_DELAY.toNanos())
         && memory.continueOrWait() == Permit.Progress.CONTINUE) {
       pull(in);
-    } else if (unreadNanos >= timeFactor.dilate(UNREAD_REPLY_TIMEOUT).toNanos()) {
+    } else if (unreadNanos >= timeLimits.redisUnreadReply().toNanos()) {
       closeForLackOfMemory();
     } else if (sending > 0 && !isTimerActive(Timer.UNREAD_REPLIES)) {
       scheduleOnce(Timer.UNREAD_REPLIES, READ_AHEAD_DELAY);

@@ -130,7 +130,7 @@ public final class RedisPorts {
             traffic.maxConnections(),
             ClientPort.Limits.NEVER,
             ClientPort.Limits.NEVER,
-            runner.settings().request().timeFactor(),
+            runner.settings().request().timeLimits(),
             System::nanoTime,
             runner.admissionQueue()::unseenNanos);
     AtomicReference<TokenTable> known = new AtomicReference<>();

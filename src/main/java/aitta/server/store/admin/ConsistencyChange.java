@@ -448,7 +448,7 @@ public final class ConsistencyChange {
             1,
             1,
             buckets.propertiesOf(bucket).latest(),
-            control.timeFactor().dilate(stepTimeout),
+            control.timeLimits().whileReachable(stepTimeout),
             ConsistencyLevel.ALL));
   }
 

@@ -45,7 +45,6 @@ public record MemberAdmin(
 
   private static final int CANCEL_TIMEOUT_MILLIS = 5_000;
   private static final Logger LOG = LoggerFactory.getLogger(MemberAdmin.class);
-  private static final Duration RING_CHANGE_TIMEOUT = Duration.ofSeconds(15);
 
   public CompletionStage<MemberOutcome> leave(String id, boolean force, boolean dryRun) {
     if (!NodeId.isLegal(id)) {
@@ -245,7 +244,7 @@ public record MemberAdmin(
   }
 
   private <T> CompletionStage<T> ask(Function<ActorRef<T>, RingKeeper.Command> command) {
-    Duration timeout = control.timeFactor().dilate(RING_CHANGE_TIMEOUT);
+    Duration timeout = control.timeLimits().ringChange();
     return AskPattern.ask(keeper, command::apply, timeout, system.scheduler());
   }
 

@@ -12,7 +12,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.support.concurrent.Stages;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  * @param lacking supplies the nodes for which other nodes hold hints
  */
 public record RepairReports(
-    Peers peers, Owners owners, Supplier<Set<NodeId>> lacking, TimeFactor timeFactor) {
+    Peers peers, Owners owners, Supplier<Set<NodeId>> lacking, TimeLimits timeLimits) {
   private static final int REPORT_MILLIS = 1_000;
 
   /**
@@ -116,7 +116,7 @@ public record RepairReports(
   }
 
   private CompletableFuture<List<RangeRepair>> progressOf(NodeId node) {
-    return new DilatedRequests(peers, owners, timeFactor)
+    return new DilatedRequests(peers, owners, timeLimits)
         .request(node, RangeMessage.RepairProgress::new, REPORT_MILLIS)
         .thenApply(
             reply ->

@@ -15,7 +15,6 @@ import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.hint.HintStatistics;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
 import aitta.server.strong.replica.RaftRouter;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,7 +58,6 @@ public record ReplicaReports(
   private static final int MAX_NAMED_KEYS = 100;
   private static final int NODE_TIMEOUT_MILLIS = 1_800;
   private static final int RESERVE_TIMEOUT_MILLIS = 7_000; // covers three surveys
-  private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(1);
 
   /** How far a Raft follower may be behind its leader, and still count as caught up. */
   private static final long MAX_LAG_MILLIS = 500;
@@ -173,7 +171,7 @@ public record ReplicaReports(
   private CompletionStage<NodeReplicas> ofThisNode(String claimant) {
     return local
         .logs()
-        .progress(control.timeFactor().dilate(REPLICA_TIMEOUT))
+        .progress(control.timeLimits().replicaProgress())
         .thenApplyAsync(
             raft -> {
               Map<NodeId, Long> hints = local.hints().counts();

@@ -22,7 +22,7 @@ import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.store.backup.storage.StorageFailedException;
 import aitta.server.support.concurrent.Stages;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -59,7 +59,7 @@ final class BackupCatalog {
       new Topic<>("backup-list", Codec.empty("{}"), Codec.json(Listing.class));
 
   static final int MAX_BACKUPS = 50;
-  static final Duration TIMEOUT = Duration.ofSeconds(5);
+  static final Duration TIMEOUT = TimeLimits.DEFAULT.backupListing();
 
   /** How long a listing that finished too late for its request is used for later requests. */
   static final Duration LATE_RESULT_LIFETIME = Duration.ofMinutes(1);
@@ -88,7 +88,7 @@ final class BackupCatalog {
   private final Supplier<@Nullable BackupSchedule> schedules;
   private final Function<Supplier<Listing>, CompletionStage<Listing>> threads;
   private final Clock clock;
-  private final TimeFactor timeFactor;
+  private final Duration listingTimeout;
   // The latest listing of this node's folder, and its deadline. This object's monitor guards both.
   private CompletableFuture<Listing> listing =
       CompletableFuture.completedFuture(new Listing(List.of(), null));
@@ -108,7 +108,7 @@ final class BackupCatalog {
       Supplier<@Nullable BackupSchedule> schedules,
       Function<Supplier<Listing>, CompletionStage<Listing>> threads,
       Clock clock,
-      TimeFactor timeFactor) {
+      Duration listingTimeout) {
     this.root = root;
     this.node = node;
     this.full = full;
@@ -116,7 +116,7 @@ final class BackupCatalog {
     this.schedules = schedules;
     this.threads = threads;
     this.clock = clock;
-    this.timeFactor = timeFactor;
+    this.listingTimeout = listingTimeout;
   }
 
   /**
@@ -127,7 +127,7 @@ final class BackupCatalog {
   synchronized CompletionStage<Listing> respond() {
     Instant now = clock.instant();
     if (listing.isDone() && now.isAfter(reusableUntil)) {
-      Instant due = now.plus(timeFactor.dilate(TIMEOUT));
+      Instant due = now.plus(listingTimeout);
       deadline = due;
       listing = threads.apply(() -> readFolder(due)).toCompletableFuture();
     } else if (!listing.isDone() && now.isAfter(deadline)) {

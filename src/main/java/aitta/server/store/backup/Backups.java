@@ -24,7 +24,6 @@ import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.support.concurrent.Daemons;
-import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -54,7 +53,6 @@ import org.slf4j.LoggerFactory;
 public final class Backups {
   private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
   private static final long CLEANUP_SECONDS = 15;
-  private static final Duration KEEPER_TIMEOUT = Duration.ofSeconds(5);
 
   private final ActorSystem<?> system;
   private final NodeContext node;
@@ -84,7 +82,7 @@ public final class Backups {
     InstantSource agreed = () -> Instant.ofEpochMilli(intake.peers().clusterClock().millis());
     Clock clock = agreed.withZone(ZoneOffset.UTC);
     Supplier<@Nullable BackupSchedule> schedules = node.runtimeSettings()::backupSchedule;
-    backup = new NodeBackup(root, identity, source, clock, control.timeFactor());
+    backup = new NodeBackup(root, identity, source, clock, control.timeLimits().backupPrepare());
     continuous = new ContinuousBackup(root, identity, schedules, source, clock);
     coordinator =
         new BackupCoordinator(
@@ -102,11 +100,12 @@ public final class Backups {
             schedules,
             task -> threads.submit(task, why -> new BackupCatalog.Listing(null, why)),
             clock,
-            control.timeFactor());
+            control.timeLimits().backupListing());
     control.on(BackupCatalog.TOPIC, none -> catalog.respond());
     control.on(
         RestoreIntake.SECRETS,
-        secrets -> storeSecrets(system, node.keeper(), secrets, control.timeFactor()));
+        secrets ->
+            storeSecrets(system, node.keeper(), secrets, control.timeLimits().restoreSecrets()));
   }
 
   /**
@@ -136,7 +135,7 @@ public final class Backups {
     var response =
         threads.submit(
             () -> BackupSteps.execute(backup, this::status, action, step), BackupSteps::failed);
-    return BackupSteps.inTime(response, backup, action, step, control.timeFactor());
+    return BackupSteps.inTime(response, backup, action, step, control.timeLimits());
   }
 
   /**
@@ -167,11 +166,11 @@ public final class Backups {
       ActorSystem<?> system,
       ActorRef<RingKeeper.Command> keeper,
       RestoreIntake.Secrets request,
-      TimeFactor factor) {
+      Duration timeout) {
     return AskPattern.<RingKeeper.Command, String>ask(
             keeper,
             replyTo -> new RingKeeper.AddSecrets(request.secrets(), replyTo),
-            factor.dilate(KEEPER_TIMEOUT),
+            timeout,
             system.scheduler())
         .exceptionally(Throwable::toString)
         .thenApply(problem -> problem.isEmpty() ? Optional.empty() : Optional.of(problem));

@@ -69,7 +69,7 @@ public final class FeedService {
     FeedSetup setup =
         new FeedSetup(
             shared,
-            new DilatedRequests(shared.peers(), shared.owners(), node.timeFactor())::request,
+            new DilatedRequests(shared.peers(), shared.owners(), node.timeLimits())::request,
             this::eventualOwners,
             range -> routes.of(range).reachableOwners(),
             range -> routes.of(range).epoch(),

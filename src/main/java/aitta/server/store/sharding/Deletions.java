@@ -10,6 +10,7 @@ import aitta.server.cluster.request.NodeReply;
 import aitta.server.store.sharding.DeletionDispatcher.Found;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.config.TimeLimits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,14 +42,7 @@ public record Deletions(
   public static final Topic<String, Optional<Found>> TOPIC =
       new Topic<>("deletion", Codec.TEXT, Codec.json(Found.class).optional("{}"));
 
-  /**
-   * The time within which the methods of this class complete. A deletion either starts well within
-   * this time or never starts.
-   */
-  public static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  private static final Duration START_WITHIN = Duration.ofSeconds(3);
-  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration LOOKUP_TIMEOUT = TimeLimits.DEFAULT.deletionLookup();
 
   /**
    * Starts a deletion; see {@link DeletionJob} for the parameters.
@@ -59,12 +53,12 @@ public record Deletions(
   public CompletionStage<NodeReply<DeletionReport>> start(String bucket, String prefix, String to) {
     String id = self + "." + Long.toHexString(ThreadLocalRandom.current().nextLong());
     DeletionJob job = new DeletionJob(id, bucket, prefix, to, clock.millis());
-    long deadlineNanos = clock.nanos() + nodes.timeFactor().dilate(START_WITHIN).toNanos();
+    long deadlineNanos = clock.nanos() + nodes.timeLimits().deletionStart().toNanos();
     return Stages.<DeletionDispatcher.StartResponse>direct(
             AskPattern.ask(
                 dispatcher,
                 replyTo -> new DeletionDispatcher.Start(job, deadlineNanos, replyTo),
-                nodes.timeFactor().dilate(TIMEOUT),
+                nodes.timeLimits().deletionResponse(),
                 scheduler))
         .thenApply(
             response -> {
@@ -161,7 +155,7 @@ public record Deletions(
         AskPattern.ask(
             dispatcher,
             replyTo -> new DeletionDispatcher.Find(id, replyTo),
-            nodes.timeFactor().dilate(LOOKUP_TIMEOUT),
+            nodes.timeLimits().deletionLookup(),
             scheduler));
   }
 }

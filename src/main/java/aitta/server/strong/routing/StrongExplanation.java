@@ -14,7 +14,7 @@ import aitta.server.cluster.request.ExplainedReplica;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.SnapshotRows;
 import aitta.server.support.concurrent.Stages;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -62,7 +62,7 @@ public final class StrongExplanation {
     CopyRequest asked = new CopyRequest(route.range(), key.bucket(), key.name());
     List<NodeId> up = route.owners().stream().filter(route.reachable()::contains).toList();
     return Stages.fanOut(
-            up, owner -> control.ask(owner, TOPIC, asked, timeoutMillis, TimeFactor.ONE))
+            up, owner -> control.ask(owner, TOPIC, asked, timeoutMillis, TimeLimits.DEFAULT))
         .thenApply(all -> route.owners().stream().map(one -> replica(one, all.get(one))).toList());
   }
 

@@ -10,10 +10,10 @@ import java.time.Duration;
  * @param hedgeAfterMin the minimum time that a read waits for an owner before it sends a hedged
  *     request to the next one
  * @param fallbackAfter how long a write waits for an owner before it is sent to a fallback node
- * @param timeFactor extends the time limits that have no setting of their own
+ * @param timeLimits the time limits that have no setting of their own
  */
 public record RequestSettings(
-    Duration timeout, Duration hedgeAfterMin, Duration fallbackAfter, TimeFactor timeFactor) {
+    Duration timeout, Duration hedgeAfterMin, Duration fallbackAfter, TimeLimits timeLimits) {
   public RequestSettings {
     InvalidSettingException.unless(
         fallbackAfter.compareTo(timeout) < 0,
@@ -29,6 +29,6 @@ public record RequestSettings(
         reader.duration("aitta.request.timeout", "1ms", "60s"),
         reader.duration("aitta.request.hedge-after-min", "1ms", "10s"),
         reader.duration("aitta.request.fallback-after", "1ms", "60s"),
-        new TimeFactor(reader.integer("aitta.request.time-factor", 1, 100)));
+        new TimeLimits(reader.integer("aitta.request.time-factor", 1, 100)));
   }
 }

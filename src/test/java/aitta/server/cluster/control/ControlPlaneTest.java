@@ -11,7 +11,7 @@ import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.store.backup.Backups;
 import aitta.server.store.backup.restore.RestoreIntake;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import aitta.testing.TestLimits;
 import java.util.List;
@@ -35,10 +35,12 @@ class ControlPlaneTest {
   @Test
   void slowHandlerDoesNotDelayRequestsOnOtherTopics() {
     TestProbe<RingKeeper.Command> keeper = KIT.createTestProbe();
-    ControlPlane control = new ControlPlane(null, TimeFactor.ONE);
+    ControlPlane control = new ControlPlane(null, TimeLimits.DEFAULT);
     control.on(
         RestoreIntake.SECRETS,
-        document -> Backups.storeSecrets(KIT.system(), keeper.ref(), document, TestLimits.FACTOR));
+        document ->
+            Backups.storeSecrets(
+                KIT.system(), keeper.ref(), document, TestLimits.NODE.restoreSecrets()));
     control.on(new Topic<>("echo", Codec.TEXT, Codec.TEXT), CompletableFuture::completedStage);
     List<PeerMessage.PeerResponse> replies = new CopyOnWriteArrayList<>();
     String secrets = Json.text(new RestoreIntake.Secrets(List.of(new byte[16])));
@@ -112,7 +114,7 @@ class ControlPlaneTest {
   @Test
   void requestWithAnUnknownTopicIsRefused() {
     List<PeerMessage.PeerResponse> replies = new CopyOnWriteArrayList<>();
-    new ControlPlane(null, TimeFactor.ONE)
+    new ControlPlane(null, TimeLimits.DEFAULT)
         .answer(new ControlMessage.ControlRequest(3, "songs", "{}"), DirectRef.of(replies::add));
     assertThat(replies)
         .singleElement()

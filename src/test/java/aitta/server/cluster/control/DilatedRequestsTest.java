@@ -11,7 +11,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.clock.NodeClock;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import aitta.testing.TestLimits;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class DilatedRequestsTest {
 
   private CompletableFuture<PeerMessage.PeerResponse> request(int millis, int factor) {
     Owners owners = new Owners(SELF, () -> ring, node -> isReachable);
-    return new DilatedRequests(peers, owners, new TimeFactor(factor))
+    return new DilatedRequests(peers, owners, new TimeLimits(factor))
         .request(SILENT, id -> new ControlMessage.ControlRequest(id, "topic", "{}"), millis);
   }
 

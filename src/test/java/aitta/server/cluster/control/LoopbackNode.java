@@ -9,7 +9,7 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.clock.NodeClock;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class LoopbackNode {
             (to, envelope) -> false,
             DirectRef::of);
     owners = new Owners(ID, () -> ring, ID::equals);
-    control = new ControlPlane(new SharedContext(clock, null, peers, owners), TimeFactor.ONE);
+    control = new ControlPlane(new SharedContext(clock, null, peers, owners), TimeLimits.DEFAULT);
   }
 
   private void answer(PeerMessage.PeerRequest request, ActorRef<PeerMessage.PeerResponse> reply) {

@@ -7,7 +7,7 @@ import aitta.api.BucketProperty;
 import aitta.core.model.NodeId;
 import aitta.core.request.ConsistencyLevel;
 import aitta.server.cluster.membership.directory.DataDirectory;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -62,9 +62,9 @@ class BucketRegistryTest {
                         snapshot::publish,
                         Clock.systemUTC(),
                         Duration.ofMinutes(1),
-                        () -> TimeFactor.ONE))),
+                        TimeLimits.DEFAULT::settingsPush))),
             snapshot,
-            TestLimits.FACTOR);
+            TestLimits.NODE.bucketChange());
   }
 
   @AfterEach

@@ -2,7 +2,7 @@ package aitta.server.frontend.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.net.InetSocketAddress;
@@ -14,12 +14,12 @@ class ClientConnectionTest {
   private static final InetSocketAddress ADDRESS = new InetSocketAddress("127.0.0.1", 1);
   private static final Duration HEAD = Duration.ofSeconds(3);
   private static final Duration IDLE = Duration.ofSeconds(60);
-  private static final Duration PERIOD = Duration.ofNanos(ClientPace.PERIOD_NANOS);
+  private static final Duration PERIOD = TimeLimits.DEFAULT.largeTransferPeriod();
 
   private long now;
   private long unseen;
   private final ClientPort.Limits limits =
-      new ClientPort.Limits(1, HEAD, IDLE, TimeFactor.ONE, () -> now, () -> unseen);
+      new ClientPort.Limits(1, HEAD, IDLE, TimeLimits.DEFAULT, () -> now, () -> unseen);
   private final ClientConnection connection = new ClientConnection(ADDRESS, ADDRESS, limits);
 
   private void pass(Duration time) {

@@ -1,20 +1,21 @@
 package aitta.server.frontend.connection;
 
 import static aitta.server.frontend.connection.ClientPace.ENOUGH_BYTES;
-import static aitta.server.frontend.connection.ClientPace.LONG_PERIOD_NANOS;
-import static aitta.server.frontend.connection.ClientPace.PERIOD_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import org.junit.jupiter.api.Test;
 
 class ClientPaceTest {
+  private static final long PERIOD_NANOS = TimeLimits.DEFAULT.largeTransferPeriod().toNanos();
+  private static final long LONG_PERIOD_NANOS = TimeLimits.DEFAULT.smallTransferPeriod().toNanos();
+
   private static final int CAPACITY = 4 << 20;
 
   private final Account account = new Account("replies", CAPACITY);
-  private final ClientPace pace = new ClientPace(TimeFactor.ONE);
+  private final ClientPace pace = new ClientPace(TimeLimits.DEFAULT);
 
   private Permit awaitClientWith(int bytes) {
     Permit permit = account.newPermit();
@@ -50,7 +51,7 @@ class ClientPaceTest {
 
   @Test
   void timeFactorExtendsThePeriod() {
-    ClientPace extended = new ClientPace(new TimeFactor(3));
+    ClientPace extended = new ClientPace(new TimeLimits(3));
     extended.setAwaiting(awaitClientWith(1 << 20), true, 0);
     letAnotherRequestWait();
     assertThat(extended.holdsUpOthers(3 * PERIOD_NANOS - 1)).isFalse();

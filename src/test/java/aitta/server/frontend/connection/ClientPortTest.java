@@ -46,7 +46,7 @@ class ClientPortTest {
         ClientPort.bind(
                 system,
                 new InetSocketAddress("127.0.0.1", 0),
-                new ClientPort.Limits(2, HOUR, HOUR, TestLimits.FACTOR, clock::get, () -> 0),
+                new ClientPort.Limits(2, HOUR, HOUR, TestLimits.NODE, clock::get, () -> 0),
                 client -> {
                   accepted.add(client);
                   onAccepted.run();

@@ -35,7 +35,7 @@ class HandshakeQueueTest {
   private void bind(Duration maxWait, Duration maxHold) {
     queue = new HandshakeQueue(this::echo, 1, maxWait, maxHold);
     ClientPort.Limits limits =
-        new ClientPort.Limits(100, HOUR, HOUR, TestLimits.FACTOR, System::nanoTime, () -> 0);
+        new ClientPort.Limits(100, HOUR, HOUR, TestLimits.NODE, System::nanoTime, () -> 0);
     port =
         ClientPort.bind(TestHttpServer.SYSTEM, new InetSocketAddress("127.0.0.1", 0), limits, queue)
             .toCompletableFuture()

@@ -46,7 +46,7 @@ class RequestHandlerTest {
         new ClientConnection(
             address,
             address,
-            new ClientPort.Limits(9, HOUR, HOUR, TestLimits.FACTOR, () -> 0, () -> 0)));
+            new ClientPort.Limits(9, HOUR, HOUR, TestLimits.NODE, () -> 0, () -> 0)));
     assertThat(queue.usedSlots()).isZero();
   }
 }

@@ -6,7 +6,7 @@ import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.settings.ServerNames;
 import aitta.server.store.Store;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
 import aitta.testing.TestLimits;
@@ -151,7 +151,7 @@ public final class TestHttpServer
     private Duration defaultTimeout = TestLimits.REQUEST;
     private Duration headTimeout = NEVER;
     private Duration bodyStall = NEVER;
-    private TimeFactor timeFactor = TestLimits.FACTOR;
+    private TimeLimits timeLimits = TestLimits.NODE;
     private Set<String> allowedOrigins = Set.of();
 
     private Options() {}
@@ -191,8 +191,8 @@ public final class TestHttpServer
       return this;
     }
 
-    public Options timeFactor(TimeFactor value) {
-      timeFactor = value;
+    public Options timeLimits(TimeLimits value) {
+      timeLimits = value;
       return this;
     }
 
@@ -219,7 +219,7 @@ public final class TestHttpServer
           NEVER,
           new ServerNames(Set.of("edge", "aitta-0.aitta.svc.local"), Set.of("aitta.example")),
           allowedOrigins,
-          timeFactor,
+          timeLimits,
           new ManualClock());
     }
   }

@@ -27,7 +27,7 @@ import aitta.server.cluster.settings.SettingsFile;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.store.admin.ConsistencyChange.Keys;
 import aitta.server.support.clock.NodeClock;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
@@ -104,7 +104,7 @@ class ConsistencyChangeTest {
               },
               DirectRef::of);
       Owners owners = new Owners(id, () -> newerRings.getOrDefault(id, ring), nodes::containsKey);
-      control = new ControlPlane(new SharedContext(clock, null, peers, owners), TimeFactor.ONE);
+      control = new ControlPlane(new SharedContext(clock, null, peers, owners), TimeLimits.DEFAULT);
       BucketSnapshot snapshot = new BucketSnapshot();
       buckets =
           new BucketRegistry(
@@ -117,9 +117,9 @@ class ConsistencyChangeTest {
                           snapshot::publish,
                           Clock.systemUTC(),
                           Duration.ofMinutes(1),
-                          () -> TimeFactor.ONE))),
+                          TimeLimits.DEFAULT::settingsPush))),
               snapshot,
-              TestLimits.FACTOR);
+              TestLimits.NODE.bucketChange());
       // Wait until the settings have loaded.
       buckets.change("none", BucketUpdate.RESET).toCompletableFuture().join();
       change =

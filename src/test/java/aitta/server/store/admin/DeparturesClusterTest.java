@@ -73,7 +73,7 @@ class DeparturesClusterTest {
             asked.context().view(),
             new NodeReports(() -> 0),
             asked.context().keeper(),
-            new ControlPlane(null, TestLimits.FACTOR),
+            new ControlPlane(null, TestLimits.NODE),
             asked.system())
         .leave(id, false, false)
         .toCompletableFuture();

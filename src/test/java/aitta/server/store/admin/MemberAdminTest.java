@@ -21,7 +21,7 @@ import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.Readiness;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -82,8 +82,8 @@ class MemberAdminTest {
     }
 
     @Override
-    public TimeFactor timeFactor() {
-      return TestLimits.FACTOR;
+    public TimeLimits timeLimits() {
+      return TestLimits.NODE;
     }
 
     @Override

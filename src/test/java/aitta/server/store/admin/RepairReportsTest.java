@@ -16,7 +16,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.support.clock.NodeClock;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +49,7 @@ class RepairReportsTest {
             (to, envelope) -> true,
             DirectRef::of);
     return new RepairReports(
-        peers, new Owners(N1, () -> ring, node -> true), Set::of, TimeFactor.ONE);
+        peers, new Owners(N1, () -> ring, node -> true), Set::of, TimeLimits.DEFAULT);
   }
 
   private static NodeReplicas replicas(List<Integer> caughtUp, Integer... blocked) {
@@ -72,7 +72,7 @@ class RepairReportsTest {
   private static RepairReport.Range merged(Set<NodeId> away, Set<NodeId> lacking) {
     Ring ring = ring(3);
     Owners owners = new Owners(N1, () -> ring, node -> !away.contains(node));
-    return new RepairReports(null, owners, () -> lacking, TimeFactor.ONE)
+    return new RepairReports(null, owners, () -> lacking, TimeLimits.DEFAULT)
         .merge(
             List.of(
                 new RangeRepair(1, 1_000, 5, 2, false),
@@ -101,7 +101,7 @@ class RepairReportsTest {
   void rangeWithOneReplicaIsReportedAsInSyncWithoutRunningAntiEntropy() {
     Ring ring = ring(1);
     Owners owners = new Owners(N1, () -> ring, node -> true);
-    assertThat(new RepairReports(null, owners, Set::of, TimeFactor.ONE).merge(List.of()))
+    assertThat(new RepairReports(null, owners, Set::of, TimeLimits.DEFAULT).merge(List.of()))
         .hasSize(16)
         .allSatisfy(range -> assertThat(range.inSync() && range.lastRun() == null).isTrue());
   }
@@ -158,7 +158,8 @@ class RepairReportsTest {
             (to, envelope) -> true,
             DirectRef::of);
     RepairReports alone =
-        new RepairReports(peers, new Owners(N1, () -> ring, N1::equals), Set::of, TimeFactor.ONE);
+        new RepairReports(
+            peers, new Owners(N1, () -> ring, N1::equals), Set::of, TimeLimits.DEFAULT);
     assertThat(alone.report().toCompletableFuture().join().heldUpBy())
         .containsExactly(
             new HeldUpBy("n2", HeldUpBy.Reason.UNREACHABLE, 16),

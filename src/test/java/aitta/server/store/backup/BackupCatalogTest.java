@@ -17,7 +17,6 @@ import aitta.server.store.backup.continuous.BaseFile;
 import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.storage.DirectoryStorage;
-import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +99,7 @@ class BackupCatalogTest {
             () -> schedule,
             task -> CompletableFuture.supplyAsync(task, threads),
             clock,
-            TimeFactor.ONE);
+            BackupCatalog.TIMEOUT);
     Member member = new Member(data, continuous, catalog);
     members.put(new NodeId(id), member);
     return member;

@@ -31,7 +31,7 @@ import aitta.server.store.backup.restore.SavedCluster;
 import aitta.server.store.backup.storage.Directories;
 import aitta.server.store.backup.storage.UnreliableStorage;
 import aitta.server.strong.table.WrittenRaftLog;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -342,7 +342,7 @@ class BackupTest {
             .submit(
                 () -> BackupSteps.execute(node.backup, node.backup::status, action, step),
                 BackupSteps::failed);
-    return BackupSteps.inTime(response, node.backup, action, step, TimeFactor.ONE)
+    return BackupSteps.inTime(response, node.backup, action, step, TimeLimits.DEFAULT)
         .thenApply(Json::text)
         .toCompletableFuture();
   }

@@ -24,7 +24,7 @@ import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.store.backup.storage.DirectoryStorage;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -75,7 +75,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
     history = new BackupHistory(home.resolve(name + ".history"));
     store = StateStore.open(home.resolve(name), StateSettings.defaults());
     NodeIdentity identity = new NodeIdentity("barn", "ring-1", name, RANGES, 3);
-    backup = new NodeBackup(backups, identity, this, clock, TimeFactor.ONE);
+    backup = new NodeBackup(backups, identity, this, clock, TimeLimits.DEFAULT.backupPrepare());
   }
 
   @Override

@@ -9,6 +9,7 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.control.EncodedRequests;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -168,7 +169,7 @@ class DeletionsTest {
     bucket.put("p1");
     CompletionStage<NodeReply<DeletionReport>> started = deletions.start("b", "p", "b\0q");
     time.settle();
-    pausedNanos.set(Deletions.TIMEOUT.toNanos());
+    pausedNanos.set(TimeLimits.DEFAULT.deletionResponse().toNanos());
     assertThat(result(started)).isInstanceOf(NodeReply.NotReady.class);
     assertThat(bucket.rows).hasSize(1);
   }
@@ -303,7 +304,9 @@ class DeletionsTest {
   private <T> T result(CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
     time.settle();
-    for (int i = 0; i < Deletions.TIMEOUT.toSeconds() && !future.isDone(); i++) {
+    for (int i = 0;
+        i < TimeLimits.DEFAULT.deletionResponse().toSeconds() && !future.isDone();
+        i++) {
       pass(Duration.ofSeconds(1));
     }
     assertThat(future).isCompleted();

@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.limit;
 
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.time.Duration;
 
 /**
@@ -15,9 +15,9 @@ public final class BodyPace {
    * @param stall the longest allowed pause, which is also the size of the idle-time budget
    * @param minRate the minimum sustained rate in bytes per second; if it is 0, any byte refills the
    *     whole budget
-   * @param timeFactor extends the limits on draining a body that is not used
+   * @param timeLimits provides the limits on draining a body that is not used
    */
-  public record Limits(Duration stall, int minRate, TimeFactor timeFactor) {}
+  public record Limits(Duration stall, int minRate, TimeLimits timeLimits) {}
 
   private final Limits limits;
   private long leftNanos; // the idle-time budget that remained at lastNanos

@@ -64,7 +64,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
     this.pace = pace;
     this.room = room;
     this.nanos = nanos;
-    this.rest = new UnreadBody(announced, pace.timeFactor());
+    this.rest = new UnreadBody(announced, pace.timeLimits());
   }
 
   /** Creates a sink that reads and discards one body. */

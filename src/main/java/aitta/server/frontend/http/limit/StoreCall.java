@@ -5,7 +5,6 @@ import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.support.concurrent.Stages;
-import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,14 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * Calls the store and enforces a deadline on each call.
  *
- * @param grace how long after a request's own timeout the store's response is still awaited
+ * @param maxWait returns how long the store's response is awaited, given a request's own timeout
  */
-public record StoreCall(BodyMemory memory, Duration grace, TimeFactor timeFactor) {
+public record StoreCall(BodyMemory memory, UnaryOperator<Duration> maxWait) {
   /**
    * Runs one store call.
    *
@@ -45,7 +45,7 @@ public record StoreCall(BodyMemory memory, Duration grace, TimeFactor timeFactor
               }
             });
     // The timer starts after the call, so that it cannot fire before the deadline of a write.
-    outcome.orTimeout(timeFactor.dilate(timeout.plus(grace)).toNanos(), TimeUnit.NANOSECONDS);
+    outcome.orTimeout(maxWait.apply(timeout).toNanos(), TimeUnit.NANOSECONDS);
     return answered;
   }
 

@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.limit;
 
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
  * futures.
  */
 public final class UnreadBody {
-  /** The idle time after which the client is assumed to have stopped writing. */
-  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * An unused body of up to this many bytes is drained before the response is sent, so that the
@@ -23,10 +21,9 @@ public final class UnreadBody {
   public static final int SHORT_BODY_BYTES = 64 * 1024;
 
   private static final int MAX_DRAIN_BYTES = 64 * 1024 * 1024;
-  private static final Duration MAX_DRAIN = Duration.ofSeconds(10);
 
   private final long announced;
-  private final TimeFactor timeFactor;
+  private final TimeLimits timeLimits;
   private final CompletableFuture<Boolean> shortly = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private long startNanos;
@@ -37,17 +34,17 @@ public final class UnreadBody {
    *
    * @param announced the Content-Length, or -1 if it is unknown
    */
-  public UnreadBody(long announced, TimeFactor timeFactor) {
+  public UnreadBody(long announced, TimeLimits timeLimits) {
     this.announced = announced;
-    this.timeFactor = timeFactor;
+    this.timeLimits = timeLimits;
   }
 
   Duration idleTimeout() {
-    return timeFactor.dilate(IDLE_TIMEOUT);
+    return timeLimits.bodyDrainIdle();
   }
 
   /**
-   * Returns a future that completes with true if the body ends within {@link #IDLE_TIMEOUT} and has
+   * Returns a future that completes with true if the body ends within {@link #idleTimeout} and has
    * at most {@link #SHORT_BODY_BYTES} bytes. Otherwise the future completes with false.
    */
   public CompletableFuture<Boolean> endedShortly() {
@@ -86,7 +83,7 @@ public final class UnreadBody {
    */
   boolean wantsAfter(Duration quiet) {
     shortly.complete(false);
-    boolean late = System.nanoTime() - startNanos >= timeFactor.dilate(MAX_DRAIN).toNanos();
+    boolean late = System.nanoTime() - startNanos >= timeLimits.bodyDrain().toNanos();
     if (late || quiet.compareTo(idleTimeout()) >= 0) {
       finished.complete(null);
     }

@@ -37,7 +37,7 @@ public record BodyReader(
   public static BodyReader of(
       Materializer materializer, BodyMemory memory, HttpServerSettings settings) {
     BodyPace.Limits pace =
-        new BodyPace.Limits(settings.bodyStall(), settings.minBodyRate(), settings.timeFactor());
+        new BodyPace.Limits(settings.bodyStall(), settings.minBodyRate(), settings.timeLimits());
     return new BodyReader(materializer, memory, pace, settings.nanos());
   }
 

@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.settings;
 
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.IntSupplier;
@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
  * @param streamStall how long a streamed listing may make no progress before it is aborted
  * @param names the host names that the node accepts while access control is off
  * @param allowedOrigins the origins of the web pages that may call the API, as browsers send them
- * @param timeFactor extends the time limits that are not listed here
+ * @param timeLimits the time limits that are not listed here
  * @param nanos the monotonic clock for the limits on uploads and connections
  */
 public record HttpServerSettings(
@@ -51,7 +51,7 @@ public record HttpServerSettings(
     Duration streamStall,
     ServerNames names,
     Set<String> allowedOrigins,
-    TimeFactor timeFactor,
+    TimeLimits timeLimits,
     LongSupplier nanos) {
   public static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
   public static final Duration MAX_TIMEOUT = Duration.ofSeconds(60);

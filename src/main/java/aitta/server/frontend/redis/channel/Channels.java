@@ -7,7 +7,7 @@ import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.frontend.redis.channel.Topic.Kind;
 import aitta.server.frontend.redis.command.Glob;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,18 +27,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  * is thread-safe, and no method blocks.
  */
 public final class Channels {
-  /** The timeout for another node to report its subscribers. */
-  private static final int COUNT_TIMEOUT_MILLIS = 1_000;
-
-  /**
-   * How long the reply to a transaction or script is delayed, at most, while the messages that it
-   * published travel to the other nodes. This covers their own batch and the one in flight before
-   * it.
-   */
-  private static final int PUBLISH_TIMEOUT_MILLIS = 2 * PeerLink.TIMEOUT_MILLIS;
 
   private final Peers peers;
-  private final TimeFactor timeFactor;
+  private final TimeLimits timeLimits;
   private final Supplier<Map<NodeId, Long>> others;
   private final UnaryOperator<String> sharing;
   private final UnaryOperator<String> events;
@@ -58,18 +49,21 @@ public final class Channels {
    */
   public Channels(
       Peers peers,
-      TimeFactor timeFactor,
+      TimeLimits timeLimits,
       long start,
       Supplier<Map<NodeId, Long>> others,
       UnaryOperator<String> sharing,
       UnaryOperator<String> events) {
     this.peers = peers;
-    this.timeFactor = timeFactor;
+    this.timeLimits = timeLimits;
     this.others = others;
     this.sharing = sharing;
     this.events = events;
-    this.interests = new SubscriptionInterests(peers, timeFactor, start, others, listeners::slots);
-    this.scripts = new ScriptCache(peers, timeFactor, () -> others.get().keySet());
+    this.interests =
+        new SubscriptionInterests(
+            peers, timeLimits.subscriptionAck(), start, others, listeners::slots);
+    this.scripts =
+        new ScriptCache(peers, timeLimits.scriptBroadcast(), () -> others.get().keySet());
   }
 
   /**
@@ -135,7 +129,7 @@ public final class Channels {
     for (NodeId node : others.get().keySet()) {
       if (interests.isWanted(node, shared)) {
         CompletableFuture<Long> there =
-            links.computeIfAbsent(node, one -> new PeerLink(peers, timeFactor, one)).send(shared);
+            links.computeIfAbsent(node, one -> new PeerLink(peers, timeLimits, one)).send(shared);
         count = count.thenCombine(there, Long::sum);
       }
     }
@@ -164,7 +158,7 @@ public final class Channels {
       then.run();
     } else {
       sent.completeOnTimeout(
-              null, timeFactor.dilateMillis(PUBLISH_TIMEOUT_MILLIS), TimeUnit.MILLISECONDS)
+              null, timeLimits.publishBeforeReply().toMillis(), TimeUnit.MILLISECONDS)
           .thenRun(then);
     }
   }
@@ -198,7 +192,7 @@ public final class Channels {
           peers.request(
               node,
               id -> new ChannelMessage.CountSubscribers(id, shared, kind.ordinal(), names, text),
-              timeFactor.dilateMillis(COUNT_TIMEOUT_MILLIS));
+              (int) timeLimits.subscriberCount().toMillis());
       all = all.thenCombine(there, Channels::sum);
     }
     return all;

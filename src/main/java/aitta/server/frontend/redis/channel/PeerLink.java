@@ -6,7 +6,7 @@ import aitta.server.cluster.peer.ArteryTransport;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,15 +34,6 @@ final class PeerLink {
 
   private static final int OVERHEAD = 200;
 
-  /**
-   * How long to wait for the other node to acknowledge a batch. After a timeout, publishers stop
-   * waiting for that node until it responds again.
-   */
-  static final int TIMEOUT_MILLIS = 500;
-
-  /** The receiving node drops a batch that was delayed in transit for longer than this. */
-  private static final int MAX_DELAY_MILLIS = 10_000;
-
   private record OutgoingMessage(Notice.Published message, CompletableFuture<Long> listeners) {
     long bytes() {
       return (long) message.channel().length + message.message().length + OVERHEAD;
@@ -50,7 +41,7 @@ final class PeerLink {
   }
 
   private final Peers peers;
-  private final TimeFactor timeFactor;
+  private final TimeLimits timeLimits;
   private final NodeId node;
   // This field and all fields below are guarded by this object's monitor.
   private final Deque<OutgoingMessage> waiting = new ArrayDeque<>();
@@ -58,9 +49,9 @@ final class PeerLink {
   private boolean isSending;
   private boolean isUnresponsive;
 
-  PeerLink(Peers peers, TimeFactor timeFactor, NodeId node) {
+  PeerLink(Peers peers, TimeLimits timeLimits, NodeId node) {
     this.peers = peers;
-    this.timeFactor = timeFactor;
+    this.timeLimits = timeLimits;
     this.node = node;
   }
 
@@ -106,7 +97,7 @@ final class PeerLink {
     CompletableFuture<PeerMessage.PeerResponse> response = new CompletableFuture<>();
     long id = peers.open((from, reply) -> response.complete(reply));
     response
-        .completeOnTimeout(null, timeFactor.dilateMillis(TIMEOUT_MILLIS), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, timeLimits.publishAck().toMillis(), TimeUnit.MILLISECONDS)
         .thenAccept(
             reply -> {
               peers.close(id);
@@ -115,7 +106,9 @@ final class PeerLink {
             });
     List<Notice.Published> messages = batch.stream().map(OutgoingMessage::message).toList();
     peers.ask(
-        node, new ChannelMessage.Deliver(id, messages), timeFactor.dilateMillis(MAX_DELAY_MILLIS));
+        node,
+        new ChannelMessage.Deliver(id, messages),
+        (int) timeLimits.publishTransit().toMillis());
   }
 
   private void answered(List<OutgoingMessage> batch, PeerMessage.@Nullable PeerResponse reply) {

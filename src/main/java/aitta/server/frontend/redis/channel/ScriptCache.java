@@ -6,9 +6,9 @@ import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.frontend.redis.script.ScriptHash;
 import aitta.server.support.concurrent.Stages;
-import aitta.server.support.config.TimeFactor;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -26,10 +26,9 @@ import java.util.function.Supplier;
 public final class ScriptCache {
   private static final int MAX_BYTES = 16 << 20;
   private static final int ENTRY_OVERHEAD_BYTES = 128;
-  private static final int BROADCAST_TIMEOUT_MILLIS = 1_000;
 
   private final Peers peers;
-  private final TimeFactor timeFactor;
+  private final Duration broadcastTimeout;
   private final Supplier<Collection<NodeId>> otherNodes;
   private final Cache<String, byte[]> texts =
       Caffeine.newBuilder()
@@ -37,9 +36,9 @@ public final class ScriptCache {
           .weigher((String hash, byte[] text) -> ENTRY_OVERHEAD_BYTES + text.length)
           .build();
 
-  ScriptCache(Peers peers, TimeFactor timeFactor, Supplier<Collection<NodeId>> otherNodes) {
+  ScriptCache(Peers peers, Duration broadcastTimeout, Supplier<Collection<NodeId>> otherNodes) {
     this.peers = peers;
-    this.timeFactor = timeFactor;
+    this.broadcastTimeout = broadcastTimeout;
     this.otherNodes = otherNodes;
   }
 
@@ -78,7 +77,7 @@ public final class ScriptCache {
   }
 
   private CompletionStage<Void> broadcast(LongFunction<PeerMessage.PeerRequest> request) {
-    int millis = timeFactor.dilateMillis(BROADCAST_TIMEOUT_MILLIS);
+    int millis = (int) broadcastTimeout.toMillis();
     return Stages.fanOut(otherNodes.get(), node -> peers.request(node, request, millis))
         .thenRun(() -> {});
   }

@@ -5,7 +5,7 @@ import aitta.core.strong.row.Notice;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.support.config.TimeFactor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -25,11 +25,6 @@ import java.util.function.Supplier;
  * withdrawn at a later {@link #refresh}. This class is thread-safe.
  */
 final class SubscriptionInterests {
-  /**
-   * How long a subscriber waits for another node to acknowledge an announcement. After a timeout,
-   * the announcement is repeated in the background.
-   */
-  private static final int TIMEOUT_MILLIS = 500;
 
   /**
    * The slots in which a node has announced that it has subscribers.
@@ -45,7 +40,7 @@ final class SubscriptionInterests {
   }
 
   private final Peers peers;
-  private final TimeFactor timeFactor;
+  private final Duration ackTimeout;
   private final long start;
   private final Supplier<Map<NodeId, Long>> others;
   private final Supplier<BitSet> own;
@@ -71,12 +66,12 @@ final class SubscriptionInterests {
    */
   SubscriptionInterests(
       Peers peers,
-      TimeFactor timeFactor,
+      Duration ackTimeout,
       long start,
       Supplier<Map<NodeId, Long>> others,
       Supplier<BitSet> own) {
     this.peers = peers;
-    this.timeFactor = timeFactor;
+    this.ackTimeout = ackTimeout;
     this.start = start;
     this.others = others;
     this.own = own;
@@ -144,7 +139,7 @@ final class SubscriptionInterests {
       NodeId node = other.getKey();
       List<Long> known = List.of(other.getValue(), sent);
       if (!known.equals(noted.get(node))) {
-        var response = peers.request(node, request, timeFactor.dilateMillis(TIMEOUT_MILLIS));
+        var response = peers.request(node, request, (int) ackTimeout.toMillis());
         all.add(response.thenAccept(reply -> noted(node, known, reply != null)));
       }
     }

@@ -9,6 +9,7 @@ import aitta.server.store.backup.full.BackupSteps.Action;
 import aitta.server.store.backup.full.BackupSteps.Step;
 import aitta.server.store.backup.full.BackupSteps.StepResponse;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.config.TimeLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,8 +36,8 @@ import org.slf4j.LoggerFactory;
  */
 public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runnable> later) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCoordinator.class);
-  static final int PREPARE_MILLIS = 5_000;
-  static final int REPORT_MILLIS = 2_000;
+  static final int PREPARE_MILLIS = (int) TimeLimits.DEFAULT.backupPrepare().toMillis();
+  static final int REPORT_MILLIS = (int) TimeLimits.DEFAULT.backupReport().toMillis();
 
   /**
    * The checkpoint steps have no timeout, because writing all data can take hours. Periodic

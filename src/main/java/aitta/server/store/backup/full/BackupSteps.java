@@ -4,9 +4,10 @@ import aitta.api.BackupReport;
 import aitta.api.text.BackupName;
 import aitta.core.model.ExplainedFailure;
 import aitta.server.cluster.control.Topic;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -128,22 +129,19 @@ public final class BackupSteps {
       NodeBackup backup,
       Action action,
       Step step,
-      TimeFactor factor) {
+      TimeLimits limits) {
     CompletableFuture<StepResponse> result = response.toCompletableFuture();
     if (action == Action.PREPARE) {
-      return orElse(result, BackupCoordinator.PREPARE_MILLIS * factor.value(), StepResponse.DONE);
+      return orElse(result, limits.backupPrepare(), StepResponse.DONE);
     }
     return action != Action.REPORT || !BackupName.isLegal(step.name())
         ? result
-        : orElse(
-            result,
-            BackupCoordinator.REPORT_MILLIS * factor.value(),
-            respond(backup.rememberedStatus(step.name())));
+        : orElse(result, limits.backupReport(), respond(backup.rememberedStatus(step.name())));
   }
 
   private static CompletionStage<StepResponse> orElse(
-      CompletableFuture<StepResponse> response, int requestMillis, StepResponse fallback) {
-    return response.completeOnTimeout(fallback, requestMillis * 3L / 4, TimeUnit.MILLISECONDS);
+      CompletableFuture<StepResponse> response, Duration timeout, StepResponse fallback) {
+    return response.completeOnTimeout(fallback, timeout.toMillis() * 3 / 4, TimeUnit.MILLISECONDS);
   }
 
   public static StepResponse failed(@Nullable String why) {

@@ -13,7 +13,6 @@ import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.NodeData;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.storage.BackupStorage;
-import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -98,7 +97,7 @@ public final class NodeBackup {
   private final NodeIdentity identity;
   private final Source source;
   private final Clock clock;
-  private final TimeFactor timeFactor;
+  private final Duration prepareTimeout;
   // The names of the backups on which a thread is currently working. That thread may hang long
   // after its backup was aborted. This object's monitor guards busy, failures and finished.
   private final Set<String> busy = new HashSet<>();
@@ -111,13 +110,13 @@ public final class NodeBackup {
       NodeIdentity identity,
       Source source,
       Clock clock,
-      TimeFactor timeFactor) {
+      Duration prepareTimeout) {
     this.root = root;
     this.retryingRoot = root.withLongRetries();
     this.identity = identity;
     this.source = source;
     this.clock = clock;
-    this.timeFactor = timeFactor;
+    this.prepareTimeout = prepareTimeout;
   }
 
   /**
@@ -189,8 +188,7 @@ public final class NodeBackup {
     }
     // After a slow check, the coordinating node has gone on without the result. Its reports must
     // not show the existing backup as the outcome of this attempt.
-    if (clock.millis() - mine.started.toEpochMilli()
-        >= BackupCoordinator.PREPARE_MILLIS * timeFactor.value() / 2) {
+    if (clock.millis() - mine.started.toEpochMilli() >= prepareTimeout.toMillis() / 2) {
       markFailed(mine, alreadyExists(name));
     } else {
       stop(mine, () -> failures.remove(name));

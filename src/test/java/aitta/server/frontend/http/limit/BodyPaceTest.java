@@ -2,7 +2,7 @@ package aitta.server.frontend.http.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BodyPaceTest {
   private static final BodyPace.Limits LIMITS =
-      new BodyPace.Limits(Duration.ofSeconds(30), 1024, TimeFactor.ONE);
+      new BodyPace.Limits(Duration.ofSeconds(30), 1024, TimeLimits.DEFAULT);
 
   /**
    * Simulates an upload that delivers {@code bytes} every {@code everySeconds}, and returns the

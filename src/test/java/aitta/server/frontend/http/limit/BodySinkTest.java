@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.server.frontend.http.TestHttpServer;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import aitta.testing.TestLimits;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class BodySinkTest {
   private static final BodyPace.Limits PACE =
-      new BodyPace.Limits(Duration.ofHours(1), 1, TestLimits.FACTOR);
+      new BodyPace.Limits(Duration.ofHours(1), 1, TestLimits.NODE);
   private static final ByteString FIVE = ByteString.fromString("hello");
   private final Account requests = new Account("requests", 100);
 
@@ -83,7 +83,7 @@ class BodySinkTest {
   @Test
   void bodyThatDoesNotGetItsTurnIsRefusedAndDiscarded() throws Exception {
     takeTheTurn();
-    BodyPace.Limits brief = new BodyPace.Limits(Duration.ofMillis(20), 0, TestLimits.FACTOR);
+    BodyPace.Limits brief = new BodyPace.Limits(Duration.ofMillis(20), 0, TestLimits.NODE);
     AtomicLong nanos = new AtomicLong();
     BodySink sink = new BodySink(15, 15, brief, requests.newPermit(), nanos::get);
     Source.from(List.of(FIVE, FIVE, FIVE)).runWith(Sink.fromGraph(sink), TestHttpServer.SYSTEM);
@@ -117,7 +117,7 @@ class BodySinkTest {
         new BodySink(
             -1,
             25,
-            new BodyPace.Limits(stall, 0, TestLimits.FACTOR),
+            new BodyPace.Limits(stall, 0, TestLimits.NODE),
             requests.newPermit(),
             nanos::get);
     var arriving = Source.<ByteString>queue(8, OverflowStrategy.backpressure());
@@ -155,7 +155,8 @@ class BodySinkTest {
 
   @Test
   void serverStopsDiscardingAnUnwantedRequestBodyThatStallsOrNeverEnds() throws Exception {
-    BodySink silent = BodySink.discarding(-1, new BodyPace.Limits(PACE.stall(), 1, TimeFactor.ONE));
+    BodySink silent =
+        BodySink.discarding(-1, new BodyPace.Limits(PACE.stall(), 1, TimeLimits.DEFAULT));
     Source.<ByteString>maybe().runWith(Sink.fromGraph(silent), TestHttpServer.SYSTEM);
     assertThat(silent.rest().endedShortly().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS))
         .isFalse();

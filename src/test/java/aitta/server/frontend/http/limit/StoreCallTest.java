@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.ProblemType;
 import aitta.server.frontend.http.response.Refusal;
-import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Accounts;
 import aitta.testing.TestLimits;
 import java.time.Duration;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class StoreCallTest {
   private final BodyMemory memory =
       new BodyMemory(Accounts.of(new Accounts.Shares(1000, 1000, 1, 1, 1, 1, 1)));
-  private final StoreCall backendCall = new StoreCall(memory, Duration.ofMillis(1), TimeFactor.ONE);
+  private final StoreCall backendCall = new StoreCall(memory, timeout -> timeout.plusMillis(1));
 
   private CompletableFuture<HttpResponse> run(Supplier<CompletionStage<Integer>> operation) {
     return run(TestLimits.WAIT, operation);

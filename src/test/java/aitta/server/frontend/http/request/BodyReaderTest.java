@@ -9,7 +9,7 @@ import aitta.core.request.Request;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.http.object.BatchHandlers;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.TestLimits;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,7 +37,7 @@ class BodyReaderTest {
       TestHttpServer.start(
           TestHttpServer.options()
               .bodyStall(Duration.ofMillis(300))
-              .timeFactor(TimeFactor.ONE)
+              .timeLimits(TimeLimits.DEFAULT)
               .build());
 
   private static String head(String... headers) {

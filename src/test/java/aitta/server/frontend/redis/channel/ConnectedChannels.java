@@ -6,7 +6,7 @@ import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.support.clock.NodeClock;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import aitta.testing.TestLimits;
 import java.time.Duration;
@@ -73,7 +73,7 @@ public final class ConnectedChannels implements AutoCloseable {
     channels[0] =
         new Channels(
             peers,
-            hasTimeouts ? TimeFactor.ONE : TestLimits.FACTOR,
+            hasTimeouts ? TimeLimits.DEFAULT : TestLimits.NODE,
             1,
             () ->
                 ids.stream()

@@ -8,7 +8,7 @@ import aitta.server.cluster.peer.ArteryTransport;
 import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.support.clock.NodeClock;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import aitta.testing.TestLimits;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class PeerLinkTest {
             (from, request, deadline, reply) -> {},
             (to, envelope) -> sizes.add(PeerFormat.encode(envelope).length),
             DirectRef::of);
-    PeerLink link = new PeerLink(peers, TimeFactor.ONE, new NodeId("b"));
+    PeerLink link = new PeerLink(peers, TimeLimits.DEFAULT, new NodeId("b"));
     int bytes = 8 << 10;
     synchronized (link) { // The second batch must not start before all messages are queued.
       for (int i = 0; i < 20; i++) {

@@ -18,7 +18,7 @@ import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.full.BackupSteps.Action;
 import aitta.server.store.backup.full.BackupSteps.Step;
 import aitta.server.store.backup.storage.DirectoryStorage;
-import aitta.server.support.config.TimeFactor;
+import aitta.server.support.config.TimeLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -173,7 +173,12 @@ class BackupCoordinatorTest {
     NodeIdentity identity = new NodeIdentity("barn", "ring-1", node.value(), SavedNode.RANGES, 3);
     running.put(
         node,
-        new NodeBackup(new DirectoryStorage(backups), identity, source, clock, TimeFactor.ONE));
+        new NodeBackup(
+            new DirectoryStorage(backups),
+            identity,
+            source,
+            clock,
+            TimeLimits.DEFAULT.backupPrepare()));
   }
 
   /** Extends the node's deadline, as a node does while it writes its file. */
