@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * node
  * frontend      http | redis
  * store
+ * backup
  * eventual | strong
  * cluster
  * persistence
@@ -66,6 +67,7 @@ class LayersTest {
           List.of("node"),
           List.of("frontend"),
           List.of("store"),
+          List.of("backup"),
           List.of("eventual", "strong"),
           List.of("cluster"),
           List.of("persistence"),
@@ -175,7 +177,7 @@ class LayersTest {
 
   /** In particular, no server code depends on the startup wiring in the package {@code node}. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
   void aLayerDoesNotUseThoseAboveIt(int level) {
     forbid(
         resideInAnyPackage(packagesOf(LEVELS.subList(level, level + 1))),

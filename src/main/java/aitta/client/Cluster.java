@@ -226,7 +226,7 @@ public final class Cluster {
   /**
    * Restores one batch of data from a backup, asynchronously. This call is idempotent.
    *
-   * @param piece a batch encoded by {@code aitta.server.store.backup.restore.RestoreBatch}
+   * @param piece a batch encoded by {@code aitta.server.backup.restore.RestoreBatch}
    * @param merge whether newer versions and tombstones in eventual buckets win over the backup
    */
   public CompletionStage<RestoreReport> restore(byte[] piece, boolean merge) {

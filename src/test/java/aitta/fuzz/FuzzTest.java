@@ -41,7 +41,7 @@ public abstract class FuzzTest {
               "core.strong",
               "core.version",
               "server.frontend",
-              "server.store.backup",
+              "server.backup",
               "server.store.feed")
           .map(name -> "aitta." + name + ".**")
           .collect(Collectors.joining(":"));

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cli.CommandLineRun;
 import aitta.core.codec.Output;
-import aitta.server.store.backup.format.ChecksummedBytes;
-import aitta.server.store.backup.restore.RestoreBatch;
-import aitta.server.store.backup.restore.SavedCluster;
-import aitta.server.store.backup.storage.Directories;
+import aitta.server.backup.format.ChecksummedBytes;
+import aitta.server.backup.restore.RestoreBatch;
+import aitta.server.backup.restore.SavedCluster;
+import aitta.server.backup.storage.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

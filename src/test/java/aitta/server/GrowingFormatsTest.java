@@ -81,11 +81,10 @@ class GrowingFormatsTest {
           Map.entry("core.strong.RetryReplies", "GrowingMessagesTest: as many as there are"),
           Map.entry("core.strong.StoredObject", "needs its key; ends with a StoredValue"),
           Map.entry("core.version.ContextTokens", "has a checksum: ContextTokensTest"),
-          Map.entry("server.store.backup.format.ChecksummedBytes", "has a checksum: FormatsTest"),
+          Map.entry("server.backup.format.ChecksummedBytes", "has a checksum: FormatsTest"),
           Map.entry(
-              "server.store.backup.continuous.IncrementReader",
-              "has a checksum: IncrementFilesTest"),
-          Map.entry("server.store.backup.StoppedNode", "reads only its own temporary rows"),
+              "server.backup.continuous.IncrementReader", "has a checksum: IncrementFilesTest"),
+          Map.entry("server.backup.StoppedNode", "reads only its own temporary rows"),
           Map.entry(
               "server.eventual.replica.table.EventualListing", "reads a time in a row's name"),
           Map.entry("server.eventual.hint.HintStoreSerializer", "HintFormatTest"),

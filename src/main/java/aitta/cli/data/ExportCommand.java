@@ -16,7 +16,7 @@ import aitta.cli.transfer.Selection;
 import aitta.cli.transfer.SkippedRecords;
 import aitta.cli.transfer.Transfers;
 import aitta.client.AittaClient;
-import aitta.server.store.backup.StoppedNode;
+import aitta.server.backup.StoppedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

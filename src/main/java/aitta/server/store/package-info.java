@@ -4,8 +4,7 @@
  *
  * <p>The HTTP and Redis front ends call {@code Store}. Its implementation routes each single-key
  * request to the eventual or the strong engine, according to the bucket's properties. The
- * subpackages hold the features that span both engines: listings, change feeds, backups and
- * administration.
+ * subpackages hold features that span both engines: listings, change feeds and administration.
  *
  * <p>Invariants: no call blocks, and each call completes within its timeout; expected failures are
  * outcome types; no subpackage depends on this package.

@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.api.MissingNode;
 import aitta.api.text.Json;
+import aitta.server.backup.Backups;
+import aitta.server.backup.restore.RestoreIntake;
 import aitta.server.cluster.control.Topic.Codec;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.store.backup.Backups;
-import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.support.config.TimeLimits;
 import aitta.testing.DirectRef;
 import aitta.testing.TestLimits;

@@ -3,14 +3,14 @@ package aitta.server.cluster.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Spread;
+import aitta.server.backup.Backups;
+import aitta.server.backup.full.BackupSteps.Action;
+import aitta.server.backup.restore.RestoreIntake;
 import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.store.activity.ActivityReports;
 import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.admin.MemberAdmin;
 import aitta.server.store.admin.ReplicaReports;
-import aitta.server.store.backup.Backups;
-import aitta.server.store.backup.full.BackupSteps.Action;
-import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.store.scrub.Scrubs;
 import aitta.server.store.sharding.Deletions;
 import aitta.server.strong.routing.StrongExplanation;

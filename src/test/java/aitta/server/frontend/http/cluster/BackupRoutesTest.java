@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.BackupReport;
 import aitta.cli.CommandLineRun;
+import aitta.server.backup.full.BackupCoordinator;
+import aitta.server.backup.restore.RestoreBatch;
+import aitta.server.backup.restore.RestoreIntake;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
-import aitta.server.store.backup.full.BackupCoordinator;
-import aitta.server.store.backup.restore.RestoreBatch;
-import aitta.server.store.backup.restore.RestoreIntake;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
