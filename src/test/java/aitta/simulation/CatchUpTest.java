@@ -6,7 +6,10 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.message.StrongMessage;
-import aitta.simulation.Plan.Kind;
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.scenario.Plan;
+import aitta.simulation.scenario.Plan.Kind;
+import aitta.simulation.scenario.WholeNodeScenarios;
 import org.junit.jupiter.api.Test;
 
 /**

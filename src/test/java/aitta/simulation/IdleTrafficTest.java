@@ -3,7 +3,10 @@ package aitta.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.membership.Membership;
-import aitta.simulation.Plan.Kind;
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.scenario.Plan;
+import aitta.simulation.scenario.Plan.Kind;
+import aitta.simulation.scenario.WholeNodeScenarios;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +48,7 @@ class IdleTrafficTest extends SimulationTestBase {
     BugHooks counting =
         new BugHooks() {
           @Override
-          Object membershipMessage(Object message) {
+          public Object membershipMessage(Object message) {
             membership.add(now(message));
             return message;
           }

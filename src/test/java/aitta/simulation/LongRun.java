@@ -1,5 +1,15 @@
 package aitta.simulation;
 
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.bug.PlantedBug;
+import aitta.simulation.check.Audit;
+import aitta.simulation.check.Check;
+import aitta.simulation.check.Finding;
+import aitta.simulation.runtime.World;
+import aitta.simulation.scenario.Names;
+import aitta.simulation.scenario.Plan;
+import aitta.simulation.scenario.Scenario;
+import aitta.simulation.scenario.Schedule;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -17,6 +17,16 @@ import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.strong.table.RaftMessages;
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.cluster.SimulatedCluster;
+import aitta.simulation.cluster.SimulatedNode;
+import aitta.simulation.fault.Availability;
+import aitta.simulation.fault.DecisionTrigger;
+import aitta.simulation.fault.SimulatedFaults;
+import aitta.simulation.scenario.Layout;
+import aitta.simulation.scenario.Option;
+import aitta.simulation.scenario.Plan;
+import aitta.simulation.scenario.StrongScenarios;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +60,7 @@ class PhasesTest extends SimulationTestBase {
 
   private final class Hooks extends BugHooks {
     @Override
-    void sent(SimulatedNode node, NodeId to, PeerMessage message) {
+    public void sent(SimulatedNode node, NodeId to, PeerMessage message) {
       if (message instanceof ControlRequest) {
         phaseRequests++;
       } else if (message instanceof StrongMessage.RaftPayload raft
@@ -61,7 +71,7 @@ class PhasesTest extends SimulationTestBase {
     }
 
     @Override
-    PeerMessage.PeerRequest rewriteRequest(
+    public PeerMessage.PeerRequest rewriteRequest(
         SimulatedNode node,
         NodeId from,
         PeerMessage.PeerRequest request,
@@ -70,7 +80,7 @@ class PhasesTest extends SimulationTestBase {
     }
 
     @Override
-    RequestExecutor executor(SimulatedNode node, RequestExecutor recording) {
+    public RequestExecutor executor(SimulatedNode node, RequestExecutor recording) {
       return (request, objects, n) -> new ObjectRequestExecutor(objects, n).run(request);
     }
   }

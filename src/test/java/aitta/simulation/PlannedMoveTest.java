@@ -8,6 +8,14 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.request.RequestExecutor;
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.cluster.SimulatedCluster;
+import aitta.simulation.cluster.SimulatedNode;
+import aitta.simulation.fault.DecisionTrigger;
+import aitta.simulation.fault.SimulatedFaults;
+import aitta.simulation.scenario.Layout;
+import aitta.simulation.scenario.Plan;
+import aitta.simulation.scenario.StrongScenarios;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +46,7 @@ class PlannedMoveTest extends SimulationTestBase {
         new BugHooks() {
 
           @Override
-          RequestExecutor executor(SimulatedNode node, RequestExecutor recording) {
+          public RequestExecutor executor(SimulatedNode node, RequestExecutor recording) {
             return (request, objects, n) -> new ObjectRequestExecutor(objects, n).run(request);
           }
         };

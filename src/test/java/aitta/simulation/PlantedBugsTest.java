@@ -2,6 +2,10 @@ package aitta.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.simulation.bug.PlantedBug;
+import aitta.simulation.check.Finding;
+import aitta.simulation.scenario.Names;
+import aitta.simulation.scenario.Schedule;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;

@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.simulation.scenario.Schedule;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

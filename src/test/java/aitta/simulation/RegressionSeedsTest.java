@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Repeats the simulation runs that once found a bug. Any change of timing can alter what a seed
  * runs, so passing this test does not show that the simulation would find the bug again. Only a
- * {@link PlantedBug} proves that.
+ * {@link aitta.simulation.bug.PlantedBug} proves that.
  */
 @Tag("extended")
 class RegressionSeedsTest extends SimulationTestBase {

@@ -3,6 +3,9 @@ package aitta.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.membership.Membership;
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.scenario.Plan;
+import aitta.simulation.scenario.WholeNodeScenarios;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +20,7 @@ class ReplacedSeedsTest extends SimulationTestBase {
     BugHooks recording =
         new BugHooks() {
           @Override
-          Object membershipMessage(Object message) {
+          public Object membershipMessage(Object message) {
             if (message instanceof Membership.StatusResponse response
                 && response.from().hasRing()) {
               rings.add(response.from().ring());

@@ -1,5 +1,11 @@
 package aitta.simulation;
 
+import aitta.simulation.check.Audit;
+import aitta.simulation.check.Check;
+import aitta.simulation.check.Exemption;
+import aitta.simulation.scenario.Names;
+import aitta.simulation.scenario.Scenario;
+import aitta.simulation.scenario.Schedule;
 import java.io.PrintStream;
 import java.util.Collection;
 import java.util.Collections;

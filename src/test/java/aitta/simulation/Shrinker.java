@@ -1,5 +1,9 @@
 package aitta.simulation;
 
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.check.Check;
+import aitta.simulation.runtime.World;
+import aitta.simulation.scenario.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -2,6 +2,9 @@ package aitta.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.runtime.World;
+import aitta.simulation.scenario.Schedule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 

@@ -13,6 +13,15 @@ import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.strong.table.RaftMessages;
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.cluster.SimulatedCluster;
+import aitta.simulation.cluster.SimulatedNode;
+import aitta.simulation.fault.DecisionTrigger;
+import aitta.simulation.fault.SimulatedFaults;
+import aitta.simulation.scenario.Layout;
+import aitta.simulation.scenario.Option;
+import aitta.simulation.scenario.Plan;
+import aitta.simulation.scenario.StrongScenarios;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +50,7 @@ class SlowDiskTest extends SimulationTestBase {
     BugHooks hooks =
         new BugHooks() {
           @Override
-          void sent(SimulatedNode node, NodeId to, PeerMessage message) {
+          public void sent(SimulatedNode node, NodeId to, PeerMessage message) {
             if (message instanceof StrongMessage.RaftPayload raft
                 && RaftMessages.of(raft).body() instanceof Message.RequestVote) {
               voteRequests++;
@@ -49,7 +58,7 @@ class SlowDiskTest extends SimulationTestBase {
           }
 
           @Override
-          RequestExecutor executor(SimulatedNode node, RequestExecutor recording) {
+          public RequestExecutor executor(SimulatedNode node, RequestExecutor recording) {
             return (request, objects, n) -> new ObjectRequestExecutor(objects, n).run(request);
           }
         };

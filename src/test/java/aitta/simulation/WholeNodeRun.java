@@ -10,6 +10,22 @@ import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.io.Folders;
+import aitta.simulation.bug.BugHooks;
+import aitta.simulation.check.Audit;
+import aitta.simulation.check.Check;
+import aitta.simulation.check.Exemption;
+import aitta.simulation.check.LoggedViolations;
+import aitta.simulation.check.TransferCheck;
+import aitta.simulation.client.StrongBucketClients;
+import aitta.simulation.client.WholeNodeClients;
+import aitta.simulation.cluster.SimulatedNetwork;
+import aitta.simulation.cluster.WholeNode;
+import aitta.simulation.disk.SimulatedDisk;
+import aitta.simulation.runtime.EventTrace;
+import aitta.simulation.runtime.Timeline;
+import aitta.simulation.runtime.World;
+import aitta.simulation.scenario.Option;
+import aitta.simulation.scenario.Plan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,7 +48,7 @@ import java.util.function.Supplier;
  * ring themselves, and learn from a model of Pekko Cluster which peers are reachable. The plan's
  * founders are the seeds.
  */
-final class WholeNodeRun {
+public final class WholeNodeRun {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
   private static final int MAX_REST_SECONDS = 400;
@@ -247,7 +263,7 @@ final class WholeNodeRun {
   // Checks
 
   /** Is called when a node is about to serve requests. */
-  void onServing(WholeNode node) {
+  public void onServing(WholeNode node) {
     Ring ring = node.ring();
     node.log("serves ring " + ring.id() + " of " + new TreeSet<>(ring.members().keySet()));
     timeline.after(1, () -> strongBuckets.use(node)); // This is the node's first ready moment.
@@ -261,7 +277,7 @@ final class WholeNodeRun {
   }
 
   /** Is called when a node is about to stop its actor system. */
-  void onStopping(WholeNode node, ExitReason reason) {
+  public void onStopping(WholeNode node, ExitReason reason) {
     boolean wasRequested =
         reason instanceof ExitReason.Exit exit && exit.code() == 0 || removers.containsKey(node);
     // A second ring stops its nodes, and a single founder refuses all others.
@@ -273,7 +289,7 @@ final class WholeNodeRun {
   }
 
   /** Is called when a node is about to form a Pekko cluster. */
-  void onForming(WholeNode node) {
+  public void onForming(WholeNode node) {
     node.log("forms a Pekko cluster");
     for (WholeNode other : nodes) {
       boolean isMember = other.gossip() != null && !other.gossip().members().isEmpty();
@@ -457,7 +473,7 @@ final class WholeNodeRun {
     }
   }
 
-  WholeNode nodeAt(HostPort at) {
+  public WholeNode nodeAt(HostPort at) {
     for (WholeNode node : nodes) {
       if (node.address.equals(at)) {
         return node;
@@ -466,48 +482,48 @@ final class WholeNodeRun {
     throw new IllegalArgumentException("no node has the address " + at);
   }
 
-  boolean areConnected(WholeNode from, WholeNode to) {
+  public boolean areConnected(WholeNode from, WholeNode to) {
     return !to.isFrozen() && !network.isCut(from.id, to.id) && !network.isCut(to.id, from.id);
   }
 
-  boolean anyNodeHasRaftLogs() {
+  public boolean anyNodeHasRaftLogs() {
     return nodes.stream().anyMatch(node -> node.data() != null && node.data().runsRaft());
   }
 
-  long nextUid() {
+  public long nextUid() {
     return ++lastUid;
   }
 
-  List<WholeNode> nodes() {
+  public List<WholeNode> nodes() {
     return nodes;
   }
 
-  Timeline timeline() {
+  public Timeline timeline() {
     return timeline;
   }
 
-  SimulatedNetwork network() {
+  public SimulatedNetwork network() {
     return network;
   }
 
-  Plan plan() {
+  public Plan plan() {
     return plan;
   }
 
-  BugHooks bug() {
+  public BugHooks bug() {
     return bug;
   }
 
-  Audit audit() {
+  public Audit audit() {
     return audit;
   }
 
   /** Returns the folder that holds the data directories of this run. */
-  Path home() {
+  public Path home() {
     return home;
   }
 
-  void log(Supplier<String> what) {
+  public void log(Supplier<String> what) {
     trace.add(new EventTrace.TraceEntry(timeline.now(), what));
   }
 }
