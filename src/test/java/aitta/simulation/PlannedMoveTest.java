@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a change of owners fails no request (guarantee 16), in simulated time. */
+/** Tests that a change of owners fails no request (guarantees 15 and 16), in simulated time. */
 class PlannedMoveTest extends SimulationTestBase {
   private static final Key EVENTUAL = Key.of("plain", "key");
   private static final Key STRONG = StrongScenarios.objects(EVENTUAL).get(0);
@@ -41,20 +41,7 @@ class PlannedMoveTest extends SimulationTestBase {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void noRequestFailsWhileTheLeaderOfABusyRangeIsReplaced(long seed) {
-    Plan plan = new Plan(seed, Set.of(), 4, 4, Layout.of(3), List.of(EVENTUAL), List.of());
-    BugHooks hooks =
-        new BugHooks() {
-
-          @Override
-          public RequestExecutor executor(SimulatedNode node, RequestExecutor recording) {
-            return (request, objects, n) -> new ObjectRequestExecutor(objects, n).run(request);
-          }
-        };
-    cluster = new SimulatedCluster(world, plan, hooks);
-    cluster.setTrigger(new DecisionTrigger(cluster, new SimulatedFaults(cluster), action -> {}));
-    cluster.network().disturb(0, 0, 0, 10);
-    cluster.nodes().forEach(SimulatedNode::start);
-    run(3_000);
+    start(seed);
     SimulatedNode leader = cluster.ownersOf(EVENTUAL).get(0);
     List<SimulatedNode> staying =
         cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
@@ -80,6 +67,49 @@ class PlannedMoveTest extends SimulationTestBase {
         .hasSize(sent)
         .filteredOn(one -> !(one instanceof Outcome.WriteDone || one instanceof Outcome.ReadDone))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void strictReadsSurviveTheDeathOfAnOwnerRightAfterAnotherWasReplaced(long seed) {
+    start(seed);
+    List<SimulatedNode> before = cluster.ownersOf(EVENTUAL);
+    SimulatedNode replaced = before.get(0);
+    SimulatedNode survivor = before.get(1);
+    send(survivor);
+    replaced.register().change(ring -> ring.withLeaving(replaced.id));
+    for (int i = 0; i < 60_000 && cluster.ownersOf(EVENTUAL).contains(replaced); i++) {
+      run(1);
+    }
+    assertThat(cluster.ownersOf(EVENTUAL)).doesNotContain(replaced);
+
+    before.get(2).crash();
+    cluster.detect();
+    run(15_000);
+
+    outcomes.clear();
+    survivor.submit(
+        new Request.Read(EVENTUAL, ConsistencyLevel.QUORUM, true, Duration.ofSeconds(2)),
+        outcomes::add);
+    run(3_000);
+    assertThat(outcomes).singleElement().isInstanceOf(Outcome.ReadDone.class);
+  }
+
+  private void start(long seed) {
+    Plan plan = new Plan(seed, Set.of(), 4, 4, Layout.of(3), List.of(EVENTUAL), List.of());
+    BugHooks hooks =
+        new BugHooks() {
+
+          @Override
+          public RequestExecutor executor(SimulatedNode node, RequestExecutor recording) {
+            return (request, objects, n) -> new ObjectRequestExecutor(objects, n).run(request);
+          }
+        };
+    cluster = new SimulatedCluster(world, plan, hooks);
+    cluster.setTrigger(new DecisionTrigger(cluster, new SimulatedFaults(cluster), action -> {}));
+    cluster.network().disturb(0, 0, 0, 10);
+    cluster.nodes().forEach(SimulatedNode::start);
+    run(3_000);
   }
 
   private void send(SimulatedNode node) {

@@ -13,6 +13,7 @@ import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.ComparedEpochs;
 import aitta.server.eventual.antientropy.ExpirySweeper;
 import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.antientropy.Predecessors;
 import aitta.server.eventual.antientropy.RecoverySupervisor;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.SharedTransfers;
@@ -45,6 +46,7 @@ public final class RepairWiring {
   final OwnershipRequestHandler ownerAnswers;
   private final ActorRef<RepairScheduler.Command> repairs;
   private final ComparedEpochs comparedEpochs = new ComparedEpochs();
+  private final Predecessors predecessors = new Predecessors();
   private final AtomicLong missingBytes = new AtomicLong();
   private volatile List<RangeTransfer> transfers = List.of();
 
@@ -67,6 +69,7 @@ public final class RepairWiring {
                     new RepairScheduler.Lane(handoffRate, limits.handoffsAtOnce()),
                     replicas,
                     comparedEpochs,
+                    predecessors,
                     sharedTransfers,
                     limits.interval())),
             "repairs",
@@ -76,7 +79,12 @@ public final class RepairWiring {
             RecoverySupervisor.create(
                 shared,
                 new RecoverySupervisor.Setup(
-                    replicas, disk::isSuspect, disk::isCopied, repairs, disk::trustDirectory)),
+                    replicas,
+                    predecessors,
+                    disk::isSuspect,
+                    disk::isCopied,
+                    repairs,
+                    disk::trustDirectory)),
             "recovery",
             STORAGE);
     ActorRef<TombstoneCollector.Command> collector = startCollection(setup);

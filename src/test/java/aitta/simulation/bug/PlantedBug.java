@@ -231,10 +231,7 @@ public enum PlantedBug implements Supplier<BugHooks> {
    * A replica accepts a write that was sent for an old replica set, although the next replica set
    * is already decided.
    */
-  OLD_EPOCH_WRITE(
-      OwnerBugs::oldEpochWrite,
-      Check.QUORUM_OVERLAP,
-      "fault-at-decision:2525/7,-stopped-clocks,-abbreviated-contexts"),
+  OLD_EPOCH_WRITE(OwnerBugs::oldEpochWrite, Check.QUORUM_OVERLAP, "fault-at-decision:393825"),
   /**
    * In the Paxos vote on a range's next replica set, an acceptor does not report the replica set
    * that it has already accepted.

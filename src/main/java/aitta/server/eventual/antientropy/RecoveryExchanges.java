@@ -115,11 +115,13 @@ final class RecoveryExchanges {
     }
 
     private Set<NodeId> helpers() {
-      Set<NodeId> all = new LinkedHashSet<>(needs.owners());
-      all.addAll(needs.members());
+      Set<NodeId> all = new LinkedHashSet<>();
+      // The predecessor comes first, because an exchange with a dead owner would delay it.
       if (needs.predecessor() != null) {
         all.add(needs.predecessor());
       }
+      all.addAll(needs.owners());
+      all.addAll(needs.members());
       return all;
     }
 
@@ -164,7 +166,8 @@ final class RecoveryExchanges {
      * write was on both A and B, so C is complete once it has the data of both.
      */
     private boolean hasAllOfFormerOwners() {
-      return caughtUp.contains(needs.predecessor()) || unverified.containsAll(helpers());
+      return caughtUp.contains(needs.predecessor())
+          || needs.owners().size() == 1 && unverified.containsAll(helpers());
     }
   }
 

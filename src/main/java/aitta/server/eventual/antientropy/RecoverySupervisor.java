@@ -75,6 +75,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
    */
   public record Setup(
       LocalReplicas replicas,
+      Predecessors predecessors,
       BooleanSupplier suspect,
       BooleanSupplier copied,
       ActorRef<RepairScheduler.Command> repairs,
@@ -364,7 +365,14 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
                 set.before().stream().filter(owners.otherMembers()::contains).toList();
             exchanges.addAfterShrinking(range, replica.incarnation(), others, previous);
           } else {
-            exchanges.add(range, replica.incarnation(), others, replica.predecessor());
+            NodeId predecessor =
+                setup
+                    .predecessors()
+                    .of(set, replica.incarnation())
+                    .filter(
+                        node -> set.isNewOwner(owners.self()) && owners.members().contains(node))
+                    .orElse(replica.predecessor());
+            exchanges.add(range, replica.incarnation(), others, predecessor);
           }
         });
     catchingUp.forEach(

@@ -91,6 +91,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
       Lane moving,
       LocalReplicas replicas,
       ComparedEpochs epochs,
+      Predecessors predecessors,
       SharedTransfers transfers,
       Duration interval) {}
 
@@ -241,6 +242,11 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
     if (ended.end() instanceof ExchangeStep.Completed completed
         && completed.own().epoch() == completed.peer().epoch()) {
       setup.epochs().compared(task.range(), task.peer(), completed.own().epoch());
+      if (!shared.owners().owns(task.range())) {
+        setup
+            .predecessors()
+            .observed(task.range(), completed.own().incarnation(), task.peer(), completed.peer());
+      }
     }
     answerCallers(task, ended);
     beginNext();

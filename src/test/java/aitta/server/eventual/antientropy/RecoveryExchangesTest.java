@@ -126,7 +126,7 @@ class RecoveryExchangesTest {
   void newOwnerIsCaughtUpAfterSyncingWithTheOwnerThatItReplaces() {
     exchanges.add(7, 70, List.of(N2), N3);
     assertThat(exchanges.begin(0, ALL))
-        .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
+        .containsExactly(new Attempt(7, 70, N3), new Attempt(7, 70, N2));
     exchanges.ended(new Attempt(7, 70, N2), Gain.NONE, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
     exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);

@@ -257,12 +257,18 @@ class RecoverySupervisorTest {
                     new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> 2),
                     own.replicas(),
                     new ComparedEpochs(),
+                    new Predecessors(),
                     cluster.transfers(),
                     Duration.ofHours(1))));
     return cluster.spawn(
         RecoverySupervisor.create(
             own.shared(),
             new RecoverySupervisor.Setup(
-                own.replicas(), () -> false, () -> false, repairs, allCaughtUp::incrementAndGet)));
+                own.replicas(),
+                new Predecessors(),
+                () -> false,
+                () -> false,
+                repairs,
+                allCaughtUp::incrementAndGet)));
   }
 }
