@@ -83,6 +83,12 @@ public final class MessageDelayEstimate {
   }
 
   private final Map<Long, History> starts = BoundedMap.ofLastUsed(MAX_STARTS);
+  private int runs;
+
+  /** Returns the number of the peer's runs from which a message has arrived. */
+  int runs() {
+    return runs;
+  }
 
   /**
    * Returns the handshake with the run of the peer that started at {@code startMillis}. A message
@@ -114,8 +120,12 @@ public final class MessageDelayEstimate {
    */
   public long of(long startMillis, long sentMillis, long receivedMillis) {
     long difference = receivedMillis - startMillis - sentMillis;
-    History history =
-        starts.computeIfAbsent(startMillis, start -> new History(difference, receivedMillis));
+    History history = starts.get(startMillis);
+    if (history == null) {
+      history = new History(difference, receivedMillis);
+      starts.put(startMillis, history);
+      runs++;
+    }
     long late = history.of(difference, sentMillis, receivedMillis);
     if (late - history.handshake.expectedDelay() >= SUSPICIOUS_MILLIS) {
       history.handshake.renew();

@@ -137,6 +137,17 @@ public final class Peers {
     return clock.nanos() - heardNanos.getOrDefault(peer, startNanos);
   }
 
+  /** Returns how often this node has noticed, from the peer's messages, that it has restarted. */
+  public int restartsOf(NodeId peer) {
+    MessageDelayEstimate estimate = delay.get(peer);
+    if (estimate == null) {
+      return 0;
+    }
+    synchronized (estimate) {
+      return Math.max(0, estimate.runs() - 1);
+    }
+  }
+
   public ClusterClock clusterClock() {
     return clusterClock;
   }

@@ -84,7 +84,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     }
   }
 
-  private record Attempt(long id, LinkProgress.Flight flight) {}
+  private record Attempt(long id, LinkProgress.Flight flight, int restartsBefore) {}
 
   private final SharedContext shared;
   private final RateLimiter limiter;
@@ -238,7 +238,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     LinkProgress link = transfers.linkTo(nodeOf(call));
     Duration timeout =
         call.movesData() ? link.timeoutForData(task.range(), knownBytes) : LinkProgress.TIMEOUT;
-    call.attempt = new Attempt(id, link.send(nanos(), timeout));
+    call.attempt = new Attempt(id, link.send(nanos(), timeout), restartsOfReceiver(call));
     // The peer may have failed while this exchange was queued, and others wait for its slot.
     timers.startSingleTimer(
         tag, new CheckProgress(tag), isUnreachable(call) ? Duration.ZERO : LinkProgress.TIMEOUT);
@@ -258,6 +258,10 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
 
   private boolean isUnreachable(Call call) {
     return call.step.side() == ExchangeSide.PEER && !shared.owners().isReachable(task.peer());
+  }
+
+  private int restartsOfReceiver(Call call) {
+    return shared.peers().restartsOf(nodeOf(call));
   }
 
   private NodeId nodeOf(Call call) {
@@ -305,6 +309,9 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     long leftNanos = flight.remainingNanos(nanos());
     if (isUnreachable(call)) {
       return follow(round.abort("the peer is unreachable"), null);
+    } else if (restartsOfReceiver(call) > call.attempt.restartsBefore()) {
+      // A request for much data would otherwise wait for minutes, as it must on a slow link.
+      return follow(round.abort("the peer has restarted"), null);
     } else if (leftNanos == 0) {
       timedOut(call);
       String reason = "no response within " + flight.timeout().toSeconds() + " s";

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
@@ -195,6 +196,20 @@ class RangeExchangerTest {
     start(TASK, cluster.throttling(1 << 30), true);
     cluster.pass(Duration.ofSeconds(1));
     assertThat(end().end()).isInstanceOf(ExchangeStep.Completed.class);
+  }
+
+  @Test
+  void copyDoesNotWaitForAResponseFromAPeerThatHasRestarted() {
+    fillPeerForCopy(3, 6 << 20);
+    peer.linkBytesPerSecond = 40_000;
+    start(TASK, cluster.throttling(32 << 20), true);
+    cluster.pass(Duration.ofSeconds(1));
+    long laterStart = cluster.clock().millis();
+    own.peers().received(new Envelope(TASK.peer(), laterStart, 0, 0, new PeerMessage.Greet(1, 1)));
+    cluster.pass(LinkProgress.TIMEOUT);
+    assertThat(ends)
+        .extracting(Ended::end)
+        .containsExactly(new ExchangeStep.Failed("the peer has restarted"));
   }
 
   @Test
