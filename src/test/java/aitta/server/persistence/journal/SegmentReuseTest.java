@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +207,24 @@ class SegmentReuseTest {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       assertThat(journal.store.damages()).isEmpty();
       assertThat(journal.replay("a")).containsExactly("1=one", "2=two");
+    }
+  }
+
+  @Test
+  void eventsCanBeDeletedOnANearlyFullDiskAfterTheReservedFileWasUsed() throws IOException {
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      journal.write("a", 1, "one");
+    }
+    try (Stream<Path> files = Files.list(dir)) {
+      for (Path spare : files.filter(file -> file.toString().endsWith(".spare")).toList()) {
+        Files.delete(spare);
+      }
+    }
+    FaultyDisk disk = new FaultyDisk();
+    disk.usableBytes = OpenJournal.SEGMENT_BYTES / 8;
+    try (OpenJournal journal = OpenJournal.in(dir, disk)) {
+      journal.delete("a", 1);
+      assertThat(journal.replay("a")).isEmpty();
     }
   }
 

@@ -37,6 +37,7 @@ public final class SparePool implements AutoCloseable {
   private final JournalFiles files;
   private final Disk disk;
   private final int segmentBytes;
+  private final int deletionBytes;
   private final int maxSpares;
   // Guarded by this.
   private final ArrayDeque<Path> spares = new ArrayDeque<>();
@@ -59,6 +60,7 @@ public final class SparePool implements AutoCloseable {
     this.files = files;
     this.disk = disk;
     this.segmentBytes = settings.segmentBytes();
+    this.deletionBytes = settings.reservedBytes();
     this.maxSpares = settings.spareSegments();
   }
 
@@ -89,7 +91,8 @@ public final class SparePool implements AutoCloseable {
    * Removes a file from the pool for the next segment, or names a new one if none is available. The
    * caller renames the file.
    *
-   * @param lastResort whether the spare file reserved for deletions may be taken
+   * @param lastResort whether the spare file reserved for deletions may be taken. If that is gone
+   *     too, a new file needs only as much free space as a segment keeps for deletions
    * @throws JournalException if the disk has no space for another file
    */
   public Path take(boolean lastResort) throws IOException {
@@ -98,7 +101,7 @@ public final class SparePool implements AutoCloseable {
         return spares.remove();
       }
     }
-    return newFileName(segmentBytes);
+    return newFileName(lastResort ? deletionBytes : segmentBytes);
   }
 
   private Path newFileName(int bytes) throws IOException {
