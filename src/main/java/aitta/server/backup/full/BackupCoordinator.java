@@ -134,16 +134,14 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
       String name, Set<NodeId> members, Map<NodeId, StepResponse> result) {
     List<BackupReport.Node> shares = new ArrayList<>();
     boolean known = false;
-    List<String> recorded =
-        result.values().stream()
-            .map(StepResponse::members)
-            .filter(Objects::nonNull)
-            .flatMap(List::stream)
-            .toList();
-    for (NodeId node : members) {
-      if (!recorded.isEmpty() && !recorded.contains(node.value())) {
-        continue; // The node joined after the backup was taken.
-      }
+    // A restore needs the members at the time of the backup, even if some have left since.
+    Set<NodeId> recorded = new TreeSet<>();
+    result.values().stream()
+        .map(StepResponse::members)
+        .filter(Objects::nonNull)
+        .flatMap(List::stream)
+        .forEach(node -> recorded.add(new NodeId(node)));
+    for (NodeId node : recorded.isEmpty() ? members : recorded) {
       StepResponse answer = result.get(node);
       if (answer == null) {
         shares.add(withoutFiles(node.value(), State.UNREACHABLE, null));

@@ -310,6 +310,16 @@ class BackupCoordinatorTest {
   }
 
   @Test
+  void backupThatLacksANodeStaysPartialAfterThatNodeIsRemoved() {
+    cutOff.add(N3);
+    coordinator.begin("monday");
+    passMinutes(1);
+    members = Set.of(N1, N2);
+    assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.UNREACHABLE);
+    assertThat(report().state()).isEqualTo(State.PARTIAL);
+  }
+
+  @Test
   void backupSucceedsEvenIfACheckpointTakesHours() {
     duringCheckpoint.put(N2, copy(200));
     coordinator.begin("monday");
