@@ -30,7 +30,8 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 final class Upload extends BackupStorage.NewFile {
   static final int MAX_PARTS = 10_000;
   static final long FIRST_PART_BYTES = 5 << 20;
-  private static final int PARTS_PER_DOUBLING = 1_000;
+  private static final int PARTS_PER_DOUBLING = 100;
+  private static final int MAX_DOUBLINGS = 9;
 
   /** A store that has just failed must not delay the report of that failure for long. */
   private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
@@ -62,10 +63,11 @@ final class Upload extends BackupStorage.NewFile {
 
   /**
    * Returns the size of a part, counted from 0. The size grows from 5 MiB to 2.5 GiB, so that the
-   * 10,000 parts that S3 allows can hold 4.8 TiB.
+   * 10,000 parts that S3 allows hold terabytes, and the 1,000 that some other stores allow hold 499
+   * GiB.
    */
   static long sizeOfPart(int index) {
-    return FIRST_PART_BYTES << (index / PARTS_PER_DOUBLING);
+    return FIRST_PART_BYTES << Math.min(MAX_DOUBLINGS, index / PARTS_PER_DOUBLING);
   }
 
   @Override

@@ -265,6 +265,9 @@ class BucketFailuresTest {
     assertThat(Upload.sizeOfPart(0)).isGreaterThanOrEqualTo(5L << 20);
     assertThat(Upload.sizeOfPart(Upload.MAX_PARTS - 1)).isLessThanOrEqualTo(5L << 30);
     assertThat(IntStream.range(0, Upload.MAX_PARTS).mapToLong(Upload::sizeOfPart).sum())
-        .isBetween(4L << 40, 5L << 40);
+        .isGreaterThan(5L << 40);
+    assertThat(IntStream.range(0, 1_000).mapToLong(Upload::sizeOfPart).sum())
+        .as("the largest file in a store that allows only 1,000 parts")
+        .isGreaterThan(499L << 30);
   }
 }
