@@ -52,7 +52,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
   public volatile boolean isOwner = true;
 
   /** Runs before each check of the disk, which a backup also makes while it writes its file. */
-  volatile Runnable onDiskCheck = () -> {};
+  public volatile Runnable onDiskCheck = () -> {};
 
   /** Runs after a continuous backup has listed the tables, and before it opens them. */
   public volatile Runnable afterListing = () -> {};

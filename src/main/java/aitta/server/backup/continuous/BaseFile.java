@@ -132,7 +132,7 @@ public final class BaseFile {
               .toList();
       List<LogEnd> ends = logs.values().stream().map(BaseFile::end).toList();
       var header = new IncrementHeader(manifest, secrets, new Contents(partial, true, ends));
-      try (IncrementWriter writer = new IncrementWriter(folder, header)) {
+      try (IncrementWriter writer = new IncrementWriter(new IncrementFolder(folder), header)) {
         new BaseFile(writer, progress).writeRanges(manifest.ranges(), states, logs);
         return writer.finish();
       }

@@ -13,6 +13,7 @@ import aitta.server.backup.format.SavedRounds;
 import aitta.server.backup.storage.BackupStorage;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableDroppedException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.support.concurrent.Daemons;
@@ -203,6 +204,11 @@ public final class ContinuousBackup implements AutoCloseable {
     try {
       save(schedule);
     } catch (IOException | RuntimeException | LinkageError e) {
+      if (e instanceof TableDroppedException && saver != null && saver.savedUntil() != null) {
+        // A range has moved away meanwhile. Unlike a base, an increment is cheap to repeat.
+        due = now;
+        return;
+      }
       failure = ExplainedFailure.explain(e);
       if (!backupThread.isShutdown()) {
         LOG.error(
@@ -228,9 +234,7 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private void save(BackupSchedule schedule) throws IOException {
     String name = schedule.name();
-    if (source.isDiskFull()) {
-      throw new IOException("the disk is full");
-    }
+    source.checkDisk();
     if (saver == null) {
       saver = new IncrementSaver(folder(name), new StoredReplicas(source, identity, name), clock);
     }
@@ -253,7 +257,7 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   private IncrementFolder folder(String name) {
-    return new IncrementFolder(root.folder(name).folder(identity.node()));
+    return new IncrementFolder(root.folder(name).folder(identity.node()), source::checkDisk);
   }
 
   /**

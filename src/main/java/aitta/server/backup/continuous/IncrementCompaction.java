@@ -100,7 +100,7 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
     try (IncrementChain chain = new IncrementChain(folder.storage(), some)) {
       IncrementHeader header = chain.header(merged.fileName());
       Set<Integer> held = chain.held();
-      try (IncrementWriter writer = new IncrementWriter(folder.storage(), header)) {
+      try (IncrementWriter writer = new IncrementWriter(folder, header)) {
         for (int part = 0; part < 2 * ranges; part++) {
           SavedReplica replica = chain.replica(part);
           if (replica != null && (merged.from() > 0 || held.contains(part))) {

@@ -15,10 +15,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.commons.io.function.IORunnable;
 import org.jspecify.annotations.Nullable;
 
-/** The folder of one node's files in a backup: {@code <storage>/<backup>/<node>}. */
-public record IncrementFolder(BackupStorage storage) {
+/**
+ * The folder of one node's files in a backup: {@code <storage>/<backup>/<node>}.
+ *
+ * @param beforeWrite runs before each piece of a file is written, and throws to discard the file
+ */
+public record IncrementFolder(BackupStorage storage, IORunnable beforeWrite) {
   /**
    * The first bytes of the trailer that ends each file. The trailer is a zstd skippable frame:
    * these bytes are its magic number and payload size, and its 8-byte payload is the length of the
@@ -27,6 +32,10 @@ public record IncrementFolder(BackupStorage storage) {
   private static final byte[] END = {0x50, 0x2a, 0x4d, 0x18, 8, 0, 0, 0};
 
   private static final int TRAILER_BYTES = END.length + Long.BYTES;
+
+  public IncrementFolder(BackupStorage storage) {
+    this(storage, () -> {});
+  }
 
   void delete(Increment one) throws IOException {
     storage.delete(one.fileName());

@@ -406,7 +406,7 @@ final class IncrementSaver {
             source.manifest(file.fileName(), startedAt),
             source.secrets(),
             new Contents(List.copyOf(next.values()), false, List.of()));
-    try (IncrementWriter writer = new IncrementWriter(folder.storage(), header)) {
+    try (IncrementWriter writer = new IncrementWriter(folder, header)) {
       for (Change change : changes) {
         write(change, writer);
       }

@@ -14,6 +14,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import org.apache.commons.io.function.IORunnable;
 
 /**
  * Sequentially writes one backup file. A restore ignores the file until {@link #finish} has written
@@ -37,6 +38,7 @@ final class IncrementWriter implements AutoCloseable {
    */
   private static final int WINDOW_LOG = 19;
 
+  private final IORunnable beforeWrite;
   private final BackupStorage.NewFile file;
   private final ZstdOutputStreamNoFinalizer packed;
   private final DataOutputStream out;
@@ -44,9 +46,10 @@ final class IncrementWriter implements AutoCloseable {
   private boolean isClosed;
 
   /** Creates the file that the header names, and writes the header. */
-  IncrementWriter(BackupStorage folder, IncrementHeader header) throws IOException {
+  IncrementWriter(IncrementFolder folder, IncrementHeader header) throws IOException {
     NativeLibrary.ZSTD.load();
-    file = folder.create(header.fileName());
+    beforeWrite = folder.beforeWrite();
+    file = folder.storage().create(header.fileName());
     try {
       packed = new ZstdOutputStreamNoFinalizer(new Compressed());
     } catch (IOException | RuntimeException | LinkageError e) {
@@ -136,6 +139,7 @@ final class IncrementWriter implements AutoCloseable {
     @Override
     public void write(byte[] bytes, int offset, int count) throws IOException {
       if (!isClosed) {
+        beforeWrite.run();
         file.write(bytes, offset, count);
         length += count;
       }

@@ -1,6 +1,7 @@
 package aitta.server.backup.format;
 
 import aitta.core.codec.FeatureLevel;
+import java.io.IOException;
 
 /** What both kinds of backup need to know about a running node. */
 public interface NodeData {
@@ -18,6 +19,13 @@ public interface NodeData {
   FeatureLevel level();
 
   boolean isDiskFull();
+
+  /** Throws if the node's own disk is full, so that a backup never uses up the disk's reserve. */
+  default void checkDisk() throws IOException {
+    if (isDiskFull()) {
+      throw new IOException("the disk is full");
+    }
+  }
 
   BackupHistory history();
 }

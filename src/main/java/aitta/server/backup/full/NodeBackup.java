@@ -176,7 +176,7 @@ public final class NodeBackup {
       running = mine;
     }
     try {
-      checkDisk();
+      source.checkDisk();
       if (isFree(StoredShare.list(mine.folder).kind())) {
         return null;
       }
@@ -202,13 +202,6 @@ public final class NodeBackup {
 
   private String alreadyExists(String name) {
     return "backup '" + name + "' already exists at node " + identity.node();
-  }
-
-  /** Throws if the node's own disk is full, so that a backup never uses up the disk's reserve. */
-  private void checkDisk() throws IOException {
-    if (source.isDiskFull()) {
-      throw new IOException("the disk is full");
-    }
   }
 
   /**
@@ -266,7 +259,7 @@ public final class NodeBackup {
     IORunnable progress =
         () -> {
           extend(mine);
-          checkDisk();
+          source.checkDisk();
         };
     return BaseFile.write(mine.checkpoints, manifest, source.secrets(), mine.folder, progress);
   }

@@ -22,6 +22,7 @@ import aitta.server.backup.storage.Directories;
 import aitta.server.backup.storage.DirectoryStorage;
 import aitta.server.backup.storage.UnreliableStorage;
 import aitta.server.cluster.settings.BucketSamples;
+import aitta.server.persistence.state.table.TableDroppedException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.io.Folders;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,6 +141,35 @@ class ContinuousBackupTest {
     passes(Duration.ofMinutes(1));
     assertThat(backup.age()).isZero();
     assertThat(backup.alert()).isEmpty();
+  }
+
+  @Test
+  void fileIsDiscardedIfTheDiskFillsUpWhileItIsWritten() throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    node.put(KEY, siblings(1));
+    AtomicInteger checks = new AtomicInteger();
+    node.onDiskCheck = () -> node.diskFull = checks.incrementAndGet() > 1;
+    passes(Duration.ZERO);
+    assertThat(backup.report("shop").detail()).contains("the disk is full");
+    assertThat(storage.folder("shop").folder("n1").list().files()).isEmpty();
+  }
+
+  @Test
+  void incrementIsRepeatedAtOnceIfARangeMovesAwayWhileItIsWritten() throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    passes(Duration.ZERO);
+    node.put(KEY, siblings(1));
+    AtomicInteger checks = new AtomicInteger();
+    node.onDiskCheck =
+        () -> {
+          if (checks.incrementAndGet() == 2) {
+            throw new TableDroppedException(SavedNode.table(KEY));
+          }
+        };
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.alert()).isEmpty();
+    passes(Duration.ZERO);
+    assertThat(saved(null)).containsExactly(siblings(1));
   }
 
   @Test
