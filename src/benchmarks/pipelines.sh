@@ -43,7 +43,7 @@ rate() {
 
 # Counts the Raft entries that the first node has committed.
 entries() {
-  curl -s "$url/metrics" | awk '/^aitta_raft_entries/ { printf "%d", $2 }'
+  curl -s "$url/metrics" | awk '/^aitta_(raft|log)_entries/ && !seen++ { printf "%d", $2 }'
 }
 
 row() {
