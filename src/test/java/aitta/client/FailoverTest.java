@@ -106,6 +106,14 @@ class FailoverTest extends ScriptedClientTestBase {
 
   @Test
   void refusedHedgeLeavesTheOtherAttemptRunning() {
+    AittaClient client = open(withOther().hedgeAfter(Duration.ZERO).clock(() -> 0));
+    // An attempt is hedged again if its node has not passed a probe yet. A second probe shows that
+    // the client has seen the result of the first.
+    await().until(() -> client.put(KEY, VALUE) != null && node.probes() > 1 && other.probes() > 1);
+    node.requests().clear();
+    other.requests().clear();
+    attempts.clear();
+
     Semaphore response = new Semaphore(0);
     AtomicBoolean isFirst = new AtomicBoolean(true);
     for (ScriptedNode one : List.of(node, other)) {
@@ -118,7 +126,6 @@ class FailoverTest extends ScriptedClientTestBase {
             return FOUND;
           });
     }
-    AittaClient client = open(withOther().hedgeAfter(Duration.ZERO).clock(() -> 0));
     CompletionStage<ReadResult> read = client.async().get(KEY);
     await().until(() -> node.requests().size() + other.requests().size() > 1);
     int probes = node.probes();
