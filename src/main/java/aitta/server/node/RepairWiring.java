@@ -3,6 +3,7 @@ package aitta.server.node;
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 
 import aitta.api.Alert;
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -46,7 +47,6 @@ public final class RepairWiring {
   final OwnershipRequestHandler ownerAnswers;
   private final ActorRef<RepairScheduler.Command> repairs;
   private final ComparedEpochs comparedEpochs = new ComparedEpochs();
-  private final Predecessors predecessors = new Predecessors();
   private final AtomicLong missingBytes = new AtomicLong();
   private volatile List<RangeTransfer> transfers = List.of();
 
@@ -58,6 +58,8 @@ public final class RepairWiring {
     replicas = setup.instrumentation().replicas(router);
     SharedTransfers sharedTransfers =
         new SharedTransfers(setup.limits().accounts().storing(), limits.pieceBytes());
+    Predecessors predecessors =
+        new Predecessors(() -> setup.metadata().view().level().includes(FeatureLevel.FOURTH));
     repairs =
         setup.spawn(
             RepairScheduler.create(

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Determines whether a new owner may catch up from just the owner that it replaced, so that the
@@ -22,6 +23,17 @@ public final class Predecessors {
   private record Witnesses(long incarnation, int epoch, Set<NodeId> nodes) {}
 
   private final Map<Integer, Witnesses> byRange = new HashMap<>();
+  private final BooleanSupplier isEnabled;
+
+  /**
+   * Creates an instance that has seen no owner yet.
+   *
+   * @param isEnabled whether the cluster has feature level 4. A former owner of an older release
+   *     can respond before it has stored its last writes
+   */
+  public Predecessors(BooleanSupplier isEnabled) {
+    this.isEnabled = isEnabled;
+  }
 
   /** Records the status of a peer, which was read after this node's incarnation. */
   synchronized void observed(int range, long incarnation, NodeId peer, ReplicaStatus status) {
@@ -45,7 +57,7 @@ public final class Predecessors {
             && known.incarnation() == incarnation
             && known.epoch() == set.epoch() - 1
             && 2 * set.before().stream().filter(known.nodes()::contains).count() >= set.n();
-    return predatesDecision && set.before().size() == set.n()
+    return isEnabled.getAsBoolean() && predatesDecision && set.before().size() == set.n()
         ? set.before().stream().filter(node -> !set.isOwner(node)).findFirst()
         : Optional.empty();
   }

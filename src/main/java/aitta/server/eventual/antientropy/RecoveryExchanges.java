@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * owners. There are three special cases:
  *
  * <ul>
- *   <li>If this node has replaced a former owner, that predecessor's data is enough.
+ *   <li>If this node has replaced a former owner, an exchange with that predecessor is enough.
  *   <li>If an owner has just left without a successor, exchanges with all previous owners are
  *       required as well. If it has already dropped its replica, the other exchanges are repeated.
  *   <li>If the data directory is a copy and no data loss is known, exchanges with all other owners
@@ -68,7 +68,6 @@ final class RecoveryExchanges {
     private Holes unreliable = Holes.ALL; // The rows for which no exchange counts so far.
     private boolean running;
     private boolean isStale; // True if the running exchange began too early to count.
-    private boolean hasAppliedOldEpoch; // True once it has responded as caught up in the new epoch.
     private long notBefore = Long.MIN_VALUE;
     private long pause = FIRST_PAUSE_MILLIS;
   }
@@ -128,18 +127,6 @@ final class RecoveryExchanges {
 
     private boolean isDoneWith(NodeId node) {
       return caughtUp.contains(node) || isFormerOwner(node) && completed.contains(node);
-    }
-
-    /**
-     * Returns whether a peer can report the new epoch while a write of the old one is still on its
-     * way to the disk, and is therefore missing from its Merkle tree. That needs a predecessor that
-     * had no part in the decision, which is impossible with two owners. The peer responds only
-     * after that write, so the next exchange finds it.
-     */
-    private boolean mayStillApplyOldEpoch(NodeId node, Peer peer) {
-      return node.equals(needs.predecessor())
-          && needs.owners().size() > 1
-          && !peer.hasAppliedOldEpoch;
     }
 
     private boolean isFormerOwner(NodeId node) {
@@ -296,11 +283,6 @@ final class RecoveryExchanges {
     peer.pause = Math.min(2 * peer.pause, LONGEST_PAUSE_MILLIS);
     if (peer.isStale) {
       peer.isStale = false;
-      return;
-    }
-    if (gain == Gain.ALL_OF_CAUGHT_UP && replica.mayStillApplyOldEpoch(attempt.peer(), peer)) {
-      peer.hasAppliedOldEpoch = true;
-      peer.notBefore = nowMillis;
       return;
     }
     if (gain == Gain.ALL && replica.isFormerOwner(attempt.peer())) {

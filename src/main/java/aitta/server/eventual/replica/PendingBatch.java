@@ -178,6 +178,10 @@ final class PendingBatch {
     return isMarked || acceptor != null || !changes.isEmpty();
   }
 
+  boolean hasVersions() {
+    return changes.stream().anyMatch(Versions.class::isInstance);
+  }
+
   boolean hasCollection() {
     return changes.stream().anyMatch(Collected.class::isInstance);
   }

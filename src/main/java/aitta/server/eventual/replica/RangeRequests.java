@@ -132,6 +132,12 @@ final class RangeRequests {
 
   private void compare(
       RangeMessage.Compare compare, RangeStatistics statistics, ActorRef<PeerResponse> replyTo) {
+    if (compare.mine().isCatchingUp() && isFormerOwner() && pending.hasVersions()) {
+      // A new owner may rely on its predecessor alone, but the Merkle tree omits the batch, which
+      // can still hold a write of the old epoch.
+      replyTo.tell(compare.refusal(Reason.OVERLOADED, "the replica is storing its last writes"));
+      return;
+    }
     adoptVotes(compare.mine());
     ReplicaStatus status = status(tracker.incarnationForPeers());
     RangeMessage.Compared compared = reads.compare(compare, status, statistics.keys(), feed.end());
@@ -148,6 +154,11 @@ final class RangeRequests {
     // The response may let the peer count as caught up, so send it only once this replica has
     // persisted the peer's incarnation.
     pending.respondWhenDurable(compared, replyTo::tell);
+  }
+
+  private boolean isFormerOwner() {
+    return epoch.replicaSet().before().contains(setup.self())
+        && !epoch.replicaSet().isOwner(setup.self());
   }
 
   /**

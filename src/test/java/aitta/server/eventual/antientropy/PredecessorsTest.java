@@ -18,7 +18,8 @@ class PredecessorsTest {
   private static final ReplicaSet NEXT = new ReplicaSet(0, 2, List.of(A, B, D), List.of(A, B, C));
   private static final long INCARNATION = 7;
 
-  private final Predecessors predecessors = new Predecessors();
+  private boolean isFinalized = true;
+  private final Predecessors predecessors = new Predecessors(() -> isFinalized);
 
   @Test
   void replicaThatPredatesTheDecisionMayUseItsPredecessor() {
@@ -26,6 +27,8 @@ class PredecessorsTest {
     assertThat(predecessors.of(NEXT, INCARNATION)).as("B and C may have decided").isEmpty();
     observe(B, true, AcceptorState.NONE);
     assertThat(predecessors.of(NEXT, INCARNATION)).contains(C);
+    isFinalized = false;
+    assertThat(predecessors.of(NEXT, INCARNATION)).as("C may run an older release").isEmpty();
   }
 
   @Test

@@ -154,18 +154,6 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void predecessorThatMayHaveMissedTheDecisionCountsOnlyFromItsSecondExchange() {
-    NodeId predecessor = new NodeId("n4");
-    Attempt attempt = new Attempt(7, 70, predecessor);
-    exchanges.add(7, 70, List.of(N2, N3), predecessor);
-    for (boolean isEnough : List.of(false, true)) {
-      assertThat(exchanges.begin(0, predecessor::equals)).containsExactly(attempt);
-      exchanges.ended(attempt, Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
-      assertThat(exchanges.hasCaughtUp(7)).isEqualTo(isEnough);
-    }
-  }
-
-  @Test
   void recoveringReplicaDoesNotContactUnreachableOwners() {
     exchanges.add(7, 70, List.of(N2, N3), null);
     assertThat(exchanges.begin(0, N3::equals)).containsExactly(new Attempt(7, 70, N3));

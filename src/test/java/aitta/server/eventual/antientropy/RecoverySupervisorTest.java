@@ -257,7 +257,7 @@ class RecoverySupervisorTest {
                     new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> 2),
                     own.replicas(),
                     new ComparedEpochs(),
-                    new Predecessors(),
+                    new Predecessors(() -> true),
                     cluster.transfers(),
                     Duration.ofHours(1))));
     return cluster.spawn(
@@ -265,7 +265,7 @@ class RecoverySupervisorTest {
             own.shared(),
             new RecoverySupervisor.Setup(
                 own.replicas(),
-                new Predecessors(),
+                new Predecessors(() -> true),
                 () -> false,
                 () -> false,
                 repairs,

@@ -275,7 +275,7 @@ class RepairSchedulerTest {
             new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> concurrency),
             cluster.node(node).replicas(),
             new ComparedEpochs(),
-            new Predecessors(),
+            new Predecessors(() -> true),
             transfers,
             INTERVAL));
   }

@@ -5,12 +5,15 @@ import static aitta.server.eventual.replica.ReplicaUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
+import aitta.core.ring.AcceptorState;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
+import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.CommandQueue;
 import aitta.server.persistence.state.table.RowChange;
@@ -286,5 +289,25 @@ class RangeReplicaPersistTest {
 
   private void awaitHeld() {
     system.awaitUntil(() -> journal.held() == 1);
+  }
+
+  @Test
+  void formerOwnerComparesWithItsSuccessorOnlyOnceItsWritesAreInTheMerkleTree() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    int range = ReplicaUnderTest.TABLE.range();
+    replica.learn(
+        new ReplicaSet(range, 2, List.of(ReplicaUnderTest.PEER), List.of(ReplicaUnderTest.SELF)));
+    ReplicaStatus successor = new ReplicaStatus(77, 9, 0, false, 2, AcceptorState.NONE);
+    RangeMessage.Compare compare = new RangeMessage.Compare(1, range, successor, 0);
+    journal.hold();
+    replica.ask(compare);
+    awaitHeld(); // The next two requests join the same batch.
+    List<KeySiblings> write = List.of(new KeySiblings(KEY, Writes.set(PEER, 1, "last")));
+    var stored = replica.ask(new RangeMessage.StoreSiblings(2, range, successor, write));
+    var early = replica.ask(compare);
+    journal.release();
+    assertThat(get(stored)).isInstanceOf(EventualMessage.Stored.class);
+    assertThat(get(early)).isInstanceOf(PeerMessage.Refused.class);
+    assertThat(get(replica.ask(compare))).isInstanceOf(RangeMessage.Compared.class);
   }
 }
