@@ -85,6 +85,7 @@ final class BackupCatalog {
   private final String node;
   private final NodeBackup full;
   private final ContinuousBackup continuous;
+  private final FormerShares former;
   private final Supplier<@Nullable BackupSchedule> schedules;
   private final Function<Supplier<Listing>, CompletionStage<Listing>> threads;
   private final Clock clock;
@@ -105,6 +106,7 @@ final class BackupCatalog {
       String node,
       NodeBackup full,
       ContinuousBackup continuous,
+      FormerShares former,
       Supplier<@Nullable BackupSchedule> schedules,
       Function<Supplier<Listing>, CompletionStage<Listing>> threads,
       Clock clock,
@@ -113,6 +115,7 @@ final class BackupCatalog {
     this.node = node;
     this.full = full;
     this.continuous = continuous;
+    this.former = former;
     this.schedules = schedules;
     this.threads = threads;
     this.clock = clock;
@@ -176,7 +179,11 @@ final class BackupCatalog {
       NodeBackup.Status status = status(name, stored.get(name));
       if (status != null) {
         long millis = backup.getValue().toEpochMilli();
-        shares.add(new Share(name, millis, status.report(), status.members(), status.missing()));
+        List<BackupReport.Node> reports = new ArrayList<>(List.of(status.report()));
+        status.members().forEach(member -> former.find(name, member).ifPresent(reports::add));
+        for (BackupReport.Node report : reports) {
+          shares.add(new Share(name, millis, report, status.members(), status.missing()));
+        }
       }
     }
     return shares;

@@ -63,6 +63,7 @@ public final class Backups {
   private final ScheduledExecutorService cleanupThread = Daemons.scheduler("aitta-backup-cleanup");
   private final BackupThreads threads = new BackupThreads();
   private final BackupCoordinator coordinator;
+  private final FormerShares former;
   private final RestoreIntake intake;
   private volatile boolean isStarted;
   private boolean isCleanupFailing;
@@ -91,12 +92,14 @@ public final class Backups {
     for (Action action : Action.values()) {
       control.on(action.topic(), step -> runStep(action, step));
     }
+    former = new FormerShares(root, control::members);
     BackupCatalog catalog =
         new BackupCatalog(
             root,
             identity.node(),
             backup,
             continuous,
+            former,
             schedules,
             task -> threads.submit(task, why -> new BackupCatalog.Listing(null, why)),
             clock,
@@ -250,8 +253,20 @@ public final class Backups {
         .thenApply(report -> BackupCoordinator.started(name, report));
   }
 
+  /** Reports the progress of a backup. The result is null if no node knows the backup. */
   public CompletionStage<BackupReport> backup(String name) {
-    return coordinator.report(name);
+    return coordinator.report(name).thenCompose(this::withFormerShares);
+  }
+
+  private CompletionStage<BackupReport> withFormerShares(@Nullable BackupReport report) {
+    if (report == null || report.state() != BackupReport.State.PARTIAL) {
+      return CompletableFuture.completedStage(report);
+    }
+    long millis = control.timeLimits().backupReport().toMillis();
+    return threads
+        .submit(() -> former.addTo(report), why -> report)
+        .toCompletableFuture()
+        .completeOnTimeout(report, millis, TimeUnit.MILLISECONDS);
   }
 
   public CompletionStage<BackupList> list() {

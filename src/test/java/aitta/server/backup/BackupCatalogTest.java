@@ -96,6 +96,7 @@ class BackupCatalogTest {
             id,
             data.backup,
             continuous,
+            new FormerShares(new DirectoryStorage(root), members::keySet),
             () -> schedule,
             task -> CompletableFuture.supplyAsync(task, threads),
             clock,
@@ -103,6 +104,12 @@ class BackupCatalogTest {
     Member member = new Member(data, continuous, catalog);
     members.put(new NodeId(id), member);
     return member;
+  }
+
+  private void leave(String id) {
+    Member member = members.remove(new NodeId(id));
+    member.continuous().close();
+    member.data().close();
   }
 
   private BackupList list() {
@@ -142,6 +149,27 @@ class BackupCatalogTest {
     n2.data().save("monday", "n1", "n2");
     join("n3");
     assertThat(states(only())).containsExactly(State.DONE, State.DONE);
+  }
+
+  @Test
+  void backupStaysCompleteAfterANodeThatSavedItsShareLeaves() throws IOException {
+    n1.data().save("monday", "n1", "n2");
+    n2.data().save("monday", "n1", "n2");
+    BackupReport complete = only();
+    unreachable.add("n2");
+    BackupReport partial = only();
+    FormerShares former = new FormerShares(new DirectoryStorage(root), members::keySet);
+    assertThat(states(former.addTo(partial))).containsExactly(State.DONE, State.UNREACHABLE);
+    leave("n2");
+    assertThat(only()).isEqualTo(complete);
+    assertThat(former.addTo(partial)).isEqualTo(complete);
+  }
+
+  @Test
+  void backupStaysPartialAfterANodeThatSavedNoShareLeaves() throws IOException {
+    n1.data().save("monday", "n1", "n2");
+    leave("n2");
+    assertThat(only().state()).isEqualTo(State.PARTIAL);
   }
 
   @Test
