@@ -38,6 +38,10 @@ class FloodIT {
   private static final Duration SLACK = Duration.ofSeconds(1);
   private static final Pattern LENGTH = Pattern.compile("\nContent-Length: (\\d+)");
 
+  /** A node admits far fewer requests than it has clients, so even a fast machine refuses some. */
+  private static final String LIMITS =
+      FaultyCluster.PRODUCTION_LIMITS + ", aitta.http.max-requests-in-flight = 64";
+
   /** A request in flight, with the part of its response received so far. */
   private record Sent(long atNanos, StringBuilder answer) {}
 
@@ -50,7 +54,7 @@ class FloodIT {
 
   @Test
   @Tag("endurance")
-  @FaultyCluster(nodes = 3, discardAfterTest = true, config = FaultyCluster.PRODUCTION_LIMITS)
+  @FaultyCluster(nodes = 3, discardAfterTest = true, config = LIMITS)
   void responsesArriveWithinTheTimeoutUnderOverloadWithAPausedNode(Faults faults) {
     random = faults.random();
     try (Workers.Running<Integer> loops =
