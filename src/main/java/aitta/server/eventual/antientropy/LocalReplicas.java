@@ -1,5 +1,6 @@
 package aitta.server.eventual.antientropy;
 
+import aitta.core.model.NodeId;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import java.util.Optional;
@@ -24,4 +25,10 @@ public interface LocalReplicas {
 
   /** Sends a command to a range's replica. If there is none, a request is refused. */
   void send(int range, RangeReplica.Command command);
+
+  /**
+   * Records the incarnation and event sequence number that a peer's replica of a range has reached,
+   * against which the peer is checked for lost writes when it restarts. Incarnation 0 is ignored.
+   */
+  void recordPosition(int range, NodeId peer, long incarnation, long seqNr);
 }

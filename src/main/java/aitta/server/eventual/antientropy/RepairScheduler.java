@@ -6,6 +6,7 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
+import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RangeExchanger.Task;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
@@ -229,6 +230,11 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
 
   private Behavior<Command> onEnded(Ended ended) {
     Task task = ended.task();
+    if (ended.end() instanceof ExchangeStep.Completed completed) {
+      // The peer may have been repaired while this node was down, and may never start an exchange.
+      ReplicaStatus peer = completed.peer();
+      setup.replicas().recordPosition(task.range(), task.peer(), peer.incarnation(), peer.seqNr());
+    }
     owned.ended(task);
     moving.ended(task);
     progress

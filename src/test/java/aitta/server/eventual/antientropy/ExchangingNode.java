@@ -65,6 +65,9 @@ final class ExchangingNode implements LocalHandlers {
         }
 
         @Override
+        public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {}
+
+        @Override
         public void send(int range, RangeReplica.Command command) {
           if (command instanceof RecoveryProtocol.ApplyVerdict apply) {
             String verdict =
