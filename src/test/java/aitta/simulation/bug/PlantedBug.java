@@ -157,7 +157,7 @@ public enum PlantedBug implements Supplier<BugHooks> {
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
-  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:17866/46,+unfinalized"),
+  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:46053"),
   /** A follower acknowledges an entry although it lacks the previous one. */
   ENTRY_AFTER_GAP(LostEntryBugs::entryAfterGap, Check.ONE_WRITE_ORDER, "raft-gap:5500000000"),
   /** A leader commits an entry of an earlier term by counting its copies. */
