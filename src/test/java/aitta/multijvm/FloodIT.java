@@ -26,9 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that requests complete within their timeout even when newly started nodes are heavily
- * overloaded. All clients share one thread, because with a thread per client the test would measure
- * its own scheduling delays.
+ * Checks that requests complete within the default timeout even when newly started nodes are
+ * heavily overloaded. All clients share one thread, because with a thread per client the test would
+ * measure its own scheduling delays. For the same reason that thread never blocks, not even to
+ * connect: a full accept queue delays a connection by a second.
  */
 @AcceptanceTest
 class FloodIT {
@@ -38,9 +39,8 @@ class FloodIT {
   private static final Duration SLACK = Duration.ofSeconds(1);
   private static final Pattern LENGTH = Pattern.compile("\nContent-Length: (\\d+)");
 
-  /** A node admits far fewer requests than it has clients, so even a fast machine refuses some. */
-  private static final String LIMITS =
-      FaultyCluster.PRODUCTION_LIMITS + ", aitta.http.max-requests-in-flight = 64";
+  /** The timeout of every tenth request. A fast machine refuses only requests such as these. */
+  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(10);
 
   /** A request in flight, with the part of its response received so far. */
   private record Sent(long atNanos, StringBuilder answer) {}
@@ -54,7 +54,7 @@ class FloodIT {
 
   @Test
   @Tag("endurance")
-  @FaultyCluster(nodes = 3, discardAfterTest = true, config = LIMITS)
+  @FaultyCluster(nodes = 3, discardAfterTest = true, config = FaultyCluster.PRODUCTION_LIMITS)
   void responsesArriveWithinTheTimeoutUnderOverloadWithAPausedNode(Faults faults) {
     random = faults.random();
     try (Workers.Running<Integer> loops =
@@ -85,19 +85,23 @@ class FloodIT {
     return 0;
   }
 
-  /** Sends reads and writes to two nodes as fast as possible, ignoring {@code Retry-After}. */
+  /**
+   * Opens one connection after another to two nodes, and sends reads and writes on each as fast as
+   * possible, ignoring {@code Retry-After}.
+   */
   private int flood(Faults faults) throws IOException {
     Selector selector = Selector.open();
     try {
       for (int client = 0; client < CLIENTS; client++) {
         URI node = URI.create(faults.node(client % 2).url());
-        connect(selector, new InetSocketAddress(node.getHost(), node.getPort()));
-        selector.selectNow();
-        readResponses(selector);
+        SocketChannel channel =
+            connect(selector, new InetSocketAddress(node.getHost(), node.getPort()));
+        while (channel.isConnectionPending()) {
+          serveReadyClients(selector);
+        }
       }
       while (selector.keys().stream().anyMatch(SelectionKey::isValid)) {
-        selector.select(1000);
-        readResponses(selector);
+        serveReadyClients(selector);
       }
       return 0;
     } finally {
@@ -108,14 +112,25 @@ class FloodIT {
     }
   }
 
-  private void connect(Selector selector, InetSocketAddress node) throws IOException {
-    SocketChannel channel = SocketChannel.open(node);
-    send(channel.configureBlocking(false).register(selector, SelectionKey.OP_READ));
+  private SocketChannel connect(Selector selector, InetSocketAddress node) throws IOException {
+    SocketChannel channel = SocketChannel.open();
+    SelectionKey client =
+        channel.configureBlocking(false).register(selector, SelectionKey.OP_CONNECT);
+    if (channel.connect(node)) {
+      finishConnect(client);
+    }
+    return channel;
   }
 
-  private void send(SelectionKey client) throws IOException {
+  private void finishConnect(SelectionKey client) throws IOException {
+    if (((SocketChannel) client.channel()).finishConnect()) {
+      send(client.interestOps(SelectionKey.OP_READ), TIMEOUT);
+    }
+  }
+
+  private void send(SelectionKey client, Duration timeout) throws IOException {
     String path =
-        Paths.key(bucket, "key" + random.nextInt(KEYS)) + "?timeout=" + TIMEOUT.toSeconds() + "s";
+        Paths.key(bucket, "key" + random.nextInt(KEYS)) + "?timeout=" + timeout.toMillis() + "ms";
     byte[] request =
         random.nextBoolean()
             ? RawHttpConnection.request("PUT", path, new byte[1024])
@@ -125,9 +140,14 @@ class FloodIT {
     client.attach(new Sent(System.nanoTime(), new StringBuilder()));
   }
 
-  private void readResponses(Selector selector) throws IOException {
+  private void serveReadyClients(Selector selector) throws IOException {
+    selector.select(1000);
     long foundNanos = System.nanoTime();
     for (SelectionKey client : selector.selectedKeys()) {
+      if (client.isConnectable()) {
+        finishConnect(client);
+        continue;
+      }
       SocketChannel channel = (SocketChannel) client.channel();
       Sent sent = (Sent) client.attachment();
       assertThat(channel.read(buffer.clear()))
@@ -147,7 +167,7 @@ class FloodIT {
         channel.close();
         connect(selector, node);
       } else {
-        send(client);
+        send(client, random.nextInt(10) == 0 ? SHORT_TIMEOUT : TIMEOUT);
       }
     }
     selector.selectedKeys().clear();
