@@ -14,6 +14,7 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.KnownReplicas;
+import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.RecoveryProtocol;
@@ -48,6 +49,8 @@ final class ExchangingNode implements LocalHandlers {
   static final int RANGES = 128;
   static final int FIRST_EPOCH = 2; // This is higher than the epoch of a new ring.
 
+  final PeerPositions peerPositions = new PeerPositions();
+
   private final ExchangingCluster cluster;
   private final NodeId id;
   private final NodeClock clock;
@@ -65,7 +68,9 @@ final class ExchangingNode implements LocalHandlers {
         }
 
         @Override
-        public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {}
+        public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {
+          peerPositions.record(range, peer, incarnation, seqNr);
+        }
 
         @Override
         public void send(int range, RangeReplica.Command command) {

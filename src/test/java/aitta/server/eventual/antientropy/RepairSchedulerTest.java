@@ -11,6 +11,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.KnownReplicas;
+import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.testing.DirectRef;
@@ -46,6 +47,16 @@ class RepairSchedulerTest {
     await().until(() -> report(scheduler).inSync());
     assertThat(compared("n1")).isZero();
     assertThat(report(scheduler).keysCompared()).isZero();
+  }
+
+  /** The peer starts no exchange with this owner, so only its responses reveal a repair. */
+  @Test
+  void completedExchangeRecordsTheIncarnationThatThePeerGotWhileThisOwnerWasDown() {
+    PeerPositions positions = cluster.node("n1").peerPositions;
+    positions.record(RANGE, N2, 1, 10);
+    cluster.node("n2").replica.incarnation = 2;
+    start("n1").tell(new RepairScheduler.Begin(RANGE));
+    await().until(() -> positions.of(RANGE, N2).incarnation() == 2);
   }
 
   @Test
