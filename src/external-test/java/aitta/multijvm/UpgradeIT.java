@@ -171,14 +171,15 @@ class UpgradeIT {
   }
 
   /** Returns the folder with the program of an earlier release, which is built on first use. */
-  private static Path release(String version) throws IOException, InterruptedException {
+  private Path release(String version) throws IOException, InterruptedException {
     Installed.requireProgram("git", "git");
+    Path log = folder.resolve("build.log");
     Process build =
         ChildProcesses.start(
-            new ProcessBuilder(".ci/build-release", version).redirectErrorStream(true));
+            new ProcessBuilder(".ci/build-release", version).redirectError(log.toFile()));
     List<String> output = build.inputReader().lines().toList();
-    assertThat(build.waitFor()).as(String.join("\n", output)).isZero();
-    return Path.of(output.get(output.size() - 1));
+    assertThat(build.waitFor()).as(Files.readString(log)).isZero();
+    return Path.of(output.get(0));
   }
 
   /** Selects the launcher for the nodes that start from now on. */
