@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  *
  * <p>The window sends a probe through the channel from time to time. A channel is ordered, so the
  * response to a probe shows that every earlier message has been received or lost. A lost probe does
- * no harm, because the next one covers the same bytes.
+ * no harm, because the next one covers the same bytes. Probes also flush the channel: Artery can
+ * hold back the message that restarts a stopped stream until another message follows.
  */
 final class SendWindow {
   /** A probe follows whenever this fraction of the account has been sent. */
