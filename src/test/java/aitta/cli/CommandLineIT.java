@@ -60,8 +60,12 @@ class CommandLineIT {
     String version = Files.readString(Path.of(java).getParent().resolveSibling("release"));
     assertThat(version)
         .contains('"' + output("out").replaceFirst("(?s).*Java (\\S+).*", "$1") + '"');
-    assertThat(run(List.of("-Xlog:class+load"), any, "--version")).isZero();
-    assertThat(output("out")).contains("aitta.cli.AittaCommand source: shared objects file");
+    try (MemoryCluster cluster = new MemoryCluster(1)) {
+      Map<String, String> url = Map.of("JAVA_HOME", "", "AITTA_URL", cluster.node(0).url());
+      assertThat(
+              startingWith("aitta.client.AittaClient ", loadedClasses(url, "put", "b", "k", "v")))
+          .containsExactly("aitta.client.AittaClient source: shared objects file");
+    }
   }
 
   @Test
@@ -101,19 +105,25 @@ class CommandLineIT {
   void clientSubcommandsLoadNoServerClasses() throws Exception {
     try (MemoryCluster cluster = new MemoryCluster(1)) {
       Map<String, String> url = Map.of("AITTA_URL", cluster.node(0).url());
-      assertThat(run(List.of("-verbose:class"), url, "put", "b", "k", "v")).isZero();
-      // Some JVMs archive only their own classes if the URL of the jar has an escape, such as %20.
-      // Neither of these classes is in the JVM's default archive.
-      boolean isEscaped = Packaged.JAR.toUri().toString().contains("%");
-      String archived = isEscaped ? "java.net.http.HttpClient" : "aitta.client.AittaClient";
-      assertThat(output("out"))
-          .contains(
-              " aitta.client.AittaClient source: ", " " + archived + " source: shared objects file")
-          .doesNotContain(" org.apache.pekko.", " org.rocksdb.", " scala.", " aitta.node.");
+      List<String> loaded = loadedClasses(url, "put", "b", "k", "v");
+      assertThat(startingWith("aitta.client.AittaClient ", loaded)).hasSize(1);
+      for (String server :
+          List.of("aitta.server.", "org.apache.pekko.", "org.rocksdb.", "scala.")) {
+        assertThat(startingWith(server, loaded)).isEmpty();
+      }
       assertThat(run(url, "get", "b", "k")).isZero();
       assertThat(output("out")).isEqualTo("v");
       assertThat(output("err")).isEmpty();
     }
+  }
+
+  /** With {@code -Xshare:on}, a JVM exits if it cannot use the archive that it was given. */
+  @Test
+  void clientSubcommandsUseTheClassArchiveOfTheBuild() throws Exception {
+    assertThat(run(List.of("-Xshare:on", "-XX:+PrintCommandLineFlags"), Map.of(), "get", "--help"))
+        .isZero();
+    assertThat(output("out").lines().findFirst().orElseThrow())
+        .containsPattern("-XX:SharedArchiveFile=.*/aitta\\.jsa");
   }
 
   @Test
@@ -200,6 +210,18 @@ class CommandLineIT {
         family.forEach(ProcessHandle::destroyForcibly);
       }
     }
+  }
+
+  /** Runs a subcommand, and returns a line with the name and the source of each class it loads. */
+  private List<String> loadedClasses(Map<String, String> environment, String... args)
+      throws IOException, InterruptedException {
+    assertThat(run(List.of("-Xlog:class+load:file=classes:none"), environment, args)).isZero();
+    return output("classes").lines().toList();
+  }
+
+  /** Returns a few matching lines, so that a failed assertion does not print thousands. */
+  private static List<String> startingWith(String prefix, List<String> lines) {
+    return lines.stream().filter(line -> line.startsWith(prefix)).limit(10).toList();
   }
 
   private void useCopyWithoutClassArchive() throws IOException {
