@@ -80,6 +80,10 @@
     <!-- The seconds that a test JVM has for stopping its shared clusters after the last test. -->
     <surefire.exitTimeout>300</surefire.exitTimeout>
     <failsafe.exitTimeout>300</failsafe.exitTimeout>
+    <!-- Tests run in two JVMs, because many of them mostly wait and none share files or ports. FreeTestPorts supports four. -->
+    <forkCount>2</forkCount>
+    <!-- This order starts with the longest class, WholeClusterIT. -->
+    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
     <!-- Hides the user's files in ~/.aws from tests. -->
     <tests.no-aws>-Daws.configFile=/dev/null -Daws.sharedCredentialsFile=/dev/null</tests.no-aws>
     <!-- Three tags select the tier of a test. The profiles with the same names change these conditions. -->
@@ -409,8 +413,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Tests run in two JVMs, because many of them mostly wait and none share files or ports. -->
-          <forkCount>2</forkCount>
           <argLine>${jvm.opens} ${test.jvm} ${tests.no-aws} -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
           <environmentVariables>
@@ -427,9 +429,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <forkCount>2</forkCount>
-          <!-- Tests share clusters, so their order is fixed. It starts with the longest class, WholeClusterIT. -->
-          <runOrder>reversealphabetical</runOrder>
           <argLine>${jvm.opens} ${test.jvm} ${tests.no-aws} -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
           <environmentVariables>

@@ -19,7 +19,7 @@ class ReadmeTest {
     assertThat(blocks.get(blocks.size() - 1).commands()).isEqualTo("mvn -B verify\n");
     assertThat(Files.readAllLines(Path.of(".ci", "run")))
         .map(String::strip)
-        .containsOnlyOnce("mvn -B verify");
+        .containsOnlyOnce(".ci/stranger mvn -B verify");
   }
 
   /** The content security policy of the served documentation blocks inline styles and scripts. */
