@@ -105,6 +105,23 @@ class OverloadTest {
   }
 
   @Test
+  void timeInTheQueueCountsTowardsTheTimeout() throws Exception {
+    List<AdmissionQueue.Slot> running =
+        Stream.generate(() -> http.admission.enter(TestLimits.REQUEST, () -> false))
+            .limit(REQUESTS)
+            .toList();
+    long arrivalNanos = http.nanos();
+    String patientGet = TestHttpServer.request("GET /v1/buckets/b/keys/k?timeout=60s", "");
+    try (RawConnection queued = http.connect().send(patientGet)) {
+      Awaitility.await().until(() -> http.admission.queued() == 1);
+      http.advance(Duration.ofSeconds(20));
+      running.forEach(AdmissionQueue.Slot::leave);
+      assertThat(queued.read().status()).isEqualTo(404);
+    }
+    assertThat(http.backend.scope.startNanos()).hasValue(arrivalNanos);
+  }
+
+  @Test
   void busyNodeNeverRunsTheBodyOfAnAmbiguousRequest() throws Exception {
     List<AdmissionQueue.Slot> running =
         Stream.generate(() -> http.admission.enter(TestLimits.REQUEST, () -> false))
