@@ -1,184 +1,223 @@
 package aitta.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import aitta.cluster.AcceptanceTest;
-import aitta.cluster.Faults;
-import aitta.cluster.FaultyCluster;
 import aitta.cluster.Paths;
 import aitta.cluster.RawHttpConnection;
+import aitta.cluster.Reply;
+import aitta.cluster.TestCluster;
+import aitta.cluster.TestNode;
 import aitta.cluster.Workers;
+import aitta.testing.TestLimits;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Map;
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that requests complete within the default timeout even when newly started nodes are
- * heavily overloaded. All clients share one thread, because with a thread per client the test would
- * measure its own scheduling delays. For the same reason that thread never blocks, not even to
- * connect: a full accept queue delays a connection by a second.
+ * Floods one node of three with more writes than it has slots or memory for (guarantee 12). The
+ * node must refuse the excess without effect, finish what it has admitted, and recover.
+ *
+ * <p>Each test keeps the admitted writes from finishing until it has received the refusals, so the
+ * node is overloaded on a machine of any speed. {@code AdmissionQueueTest} and {@code OverloadTest}
+ * check with a manual clock at what time a request is refused.
  */
 @AcceptanceTest
+@Tag("extended")
 class FloodIT {
-  private static final int CLIENTS = 1200;
-  private static final int KEYS = 10_000;
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration SLACK = Duration.ofSeconds(1);
-  private static final Pattern LENGTH = Pattern.compile("\nContent-Length: (\\d+)");
+  /** A node with any heap keeps 256 connections open, so it closes none of these. */
+  private static final int CLIENTS = 250;
 
-  /** The timeout of every tenth request. A fast machine refuses only requests such as these. */
-  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(10);
+  /** How many of the default 1,024 slots a node uses depends on its CPU, but it uses this many. */
+  private static final int SLOTS = 8;
 
-  /** A request in flight, with the part of its response received so far. */
-  private record Sent(long atNanos, StringBuilder answer) {}
+  private static final int HEAP_MEBIBYTES = 180;
+  private static final byte[] SMALL_VALUE = "x".repeat(1 << 10).getBytes(StandardCharsets.UTF_8);
+  private static final byte[] MEBIBYTE = "x".repeat(1 << 20).getBytes(StandardCharsets.UTF_8);
+
+  private static TestCluster cluster;
+  private static TestNode flooded;
 
   private final String bucket = Paths.fresh("flood");
-  private final Map<Integer, Integer> statuses = new TreeMap<>();
-  private final ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 16);
-  private Random random;
-  private long longestNanos;
-  private volatile boolean stopped;
+  private final List<RawHttpConnection> clients = new ArrayList<>();
 
-  @Test
-  @Tag("endurance")
-  @FaultyCluster(nodes = 3, discardAfterTest = true, config = FaultyCluster.PRODUCTION_LIMITS)
-  void responsesArriveWithinTheTimeoutUnderOverloadWithAPausedNode(Faults faults) {
-    random = faults.random();
-    try (Workers.Running<Integer> loops =
-            Workers.start(Runtime.getRuntime().availableProcessors(), loop -> spin());
-        Workers.Running<Integer> clients = Workers.start(1, all -> flood(faults))) {
-      try {
-        Faults.sleep(Duration.ofSeconds(6));
-        faults.node(2).pause();
-        Faults.sleep(Duration.ofSeconds(10));
-      } finally {
-        stopped = true;
-      }
-      loops.join();
-      clients.join();
-    }
-
-    Duration longest = Duration.ofNanos(longestNanos);
-    System.out.println("answers by status: " + statuses + "; the slowest after " + longest);
-    assertThat(statuses).containsKeys(204, 429);
-    assertThat(statuses.keySet()).isSubsetOf(200, 204, 300, 404, 429, 503);
-    assertThat(longest).isLessThan(TIMEOUT.plus(SLACK));
+  @BeforeAll
+  static void start() {
+    cluster =
+        TestCluster.of("flood", 3)
+            .heap(HEAP_MEBIBYTES + "m")
+            .config(
+                TestLimits.FAULTLESS_CLUSTER_CONFIG,
+                "aitta.http.max-requests-in-flight = " + SLOTS,
+                // A stalled upload then keeps its memory for longer than the test waits.
+                "aitta.request.time-factor = 100")
+            .start();
+    cluster.awaitHealthy();
+    flooded = cluster.node(0);
   }
 
-  private int spin() {
-    while (!stopped) {
-      // Busy-wait to compete with the nodes for CPU time.
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  /** Waits for a response on each new connection, so that the accept queue never overflows. */
+  @BeforeEach
+  void connect() throws IOException {
+    for (int client = 0; client < CLIENTS; client++) {
+      clients.add(flooded.connect());
+      clients.get(client).exchange("GET", "/health/live", null).expect(200);
     }
-    return 0;
+  }
+
+  @AfterEach
+  void disconnect() throws IOException {
+    for (RawHttpConnection client : clients) {
+      client.close();
+    }
+  }
+
+  @Test
+  void writesBeyondTheSlotsAreRefusedWhileAdmittedWritesWaitForAPausedOwner() throws IOException {
+    cluster.node(2).pause();
+    try {
+      for (int client = 0; client < SLOTS; client++) {
+        sendSmallWrite(client, "?w=all");
+      }
+      for (int client = 0; client < SLOTS; client++) {
+        String key = key(client);
+        await("the admitted write " + key + " to reach the other running node")
+            .until(() -> cluster.client(1).get(key + "?r=1").status() == 200);
+      }
+
+      // These writes do not need the paused owner, so they would succeed if they were admitted.
+      for (int client = SLOTS; client < CLIENTS; client++) {
+        sendSmallWrite(client, "?timeout=2s");
+      }
+      flooded.client().get("/health/ready").expect(200);
+      for (int client = SLOTS; client < CLIENTS; client++) {
+        assertRefused(clients.get(client).read());
+      }
+    } finally {
+      cluster.node(2).resume();
+    }
+
+    for (int client = 0; client < SLOTS; client++) {
+      clients.get(client).read().expect(204);
+      assertStored(client, SMALL_VALUE);
+    }
+    for (int client = SLOTS; client < CLIENTS; client++) {
+      assertAbsent(client);
+    }
+    assertRecovered(SMALL_VALUE);
+  }
+
+  @Test
+  void uploadsBeyondTheHeapAreRefusedWhileAdmittedUploadsLackTheirLastByte() {
+    byte[] allButLastByte = Arrays.copyOf(MEBIBYTE, MEBIBYTE.length - 1);
+    CountDownLatch mayFinish = new CountDownLatch(1);
+    AtomicInteger responses = new AtomicInteger();
+    List<Reply> replies;
+    try (Workers.Running<Boolean> senders =
+            Workers.start(CLIENTS, client -> upload(client, allButLastByte, mayFinish));
+        Workers.Running<Reply> readers =
+            Workers.start(
+                CLIENTS,
+                client -> {
+                  try (RawHttpConnection connection = clients.get(client)) {
+                    Reply reply = connection.read();
+                    responses.incrementAndGet();
+                    return reply;
+                  }
+                })) {
+      await("responses to the uploads that cannot fit into the heap")
+          .until(() -> readers.isDone() || responses.get() >= CLIENTS - HEAP_MEBIBYTES);
+      mayFinish.countDown();
+      replies = readers.join();
+      senders.join();
+    }
+
+    for (int client = 0; client < CLIENTS; client++) {
+      if (replies.get(client).status() == 204) {
+        assertStored(client, MEBIBYTE);
+      } else {
+        assertRefused(replies.get(client));
+        assertAbsent(client);
+      }
+    }
+    assertThat(replies).extracting(Reply::status).contains(204);
+    assertThat(replies).extracting(Reply::text).anyMatch(text -> text.contains("memory limit"));
+    assertRecovered(MEBIBYTE);
+  }
+
+  private String key(int client) {
+    return Paths.key(bucket, "key" + client);
+  }
+
+  private void sendSmallWrite(int client, String query) throws IOException {
+    clients.get(client).send(RawHttpConnection.request("PUT", key(client) + query, SMALL_VALUE));
   }
 
   /**
-   * Opens one connection after another to two nodes, and sends reads and writes on each as fast as
-   * possible, ignoring {@code Retry-After}.
+   * Sends a write whose value consists of {@code start} and one more byte, which waits for the
+   * latch.
+   *
+   * @return false if the connection was closed first, as it is after a refusal
    */
-  private int flood(Faults faults) throws IOException {
-    Selector selector = Selector.open();
+  private boolean upload(int client, byte[] start, CountDownLatch mayFinish)
+      throws InterruptedException {
+    RawHttpConnection connection = clients.get(client);
+    String length = Integer.toString(start.length + 1);
     try {
-      for (int client = 0; client < CLIENTS; client++) {
-        URI node = URI.create(faults.node(client % 2).url());
-        SocketChannel channel =
-            connect(selector, new InetSocketAddress(node.getHost(), node.getPort()));
-        while (channel.isConnectionPending()) {
-          serveReadyClients(selector);
-        }
-      }
-      while (selector.keys().stream().anyMatch(SelectionKey::isValid)) {
-        serveReadyClients(selector);
-      }
-      return 0;
-    } finally {
-      for (SelectionKey key : selector.keys()) {
-        key.channel().close();
-      }
-      selector.close();
-    }
-  }
-
-  private SocketChannel connect(Selector selector, InetSocketAddress node) throws IOException {
-    SocketChannel channel = SocketChannel.open();
-    SelectionKey client =
-        channel.configureBlocking(false).register(selector, SelectionKey.OP_CONNECT);
-    if (channel.connect(node)) {
-      finishConnect(client);
-    }
-    return channel;
-  }
-
-  private void finishConnect(SelectionKey client) throws IOException {
-    if (((SocketChannel) client.channel()).finishConnect()) {
-      send(client.interestOps(SelectionKey.OP_READ), TIMEOUT);
-    }
-  }
-
-  private void send(SelectionKey client, Duration timeout) throws IOException {
-    String path =
-        Paths.key(bucket, "key" + random.nextInt(KEYS)) + "?timeout=" + timeout.toMillis() + "ms";
-    byte[] request =
-        random.nextBoolean()
-            ? RawHttpConnection.request("PUT", path, new byte[1024])
-            : RawHttpConnection.request("GET", path, null);
-    int written = ((SocketChannel) client.channel()).write(ByteBuffer.wrap(request));
-    assertThat(written).isEqualTo(request.length);
-    client.attach(new Sent(System.nanoTime(), new StringBuilder()));
-  }
-
-  private void serveReadyClients(Selector selector) throws IOException {
-    selector.select(1000);
-    long foundNanos = System.nanoTime();
-    for (SelectionKey client : selector.selectedKeys()) {
-      if (client.isConnectable()) {
-        finishConnect(client);
-        continue;
-      }
-      SocketChannel channel = (SocketChannel) client.channel();
-      Sent sent = (Sent) client.attachment();
-      assertThat(channel.read(buffer.clear()))
-          .as("bytes read; the node must not close the connection early")
-          .isPositive();
-      StringBuilder answer =
-          sent.answer().append(StandardCharsets.ISO_8859_1.decode(buffer.flip()));
-      if (!isComplete(answer)) {
-        continue;
-      }
-      longestNanos = Math.max(longestNanos, foundNanos - sent.atNanos());
-      statuses.merge(Integer.valueOf(answer.substring(9, 12)), 1, Integer::sum);
-      if (stopped) {
-        channel.close();
-      } else if (answer.indexOf("\nConnection: close") > 0) {
-        InetSocketAddress node = (InetSocketAddress) channel.getRemoteAddress();
-        channel.close();
-        connect(selector, node);
-      } else {
-        send(client, random.nextInt(10) == 0 ? SHORT_TIMEOUT : TIMEOUT);
-      }
-    }
-    selector.selectedKeys().clear();
-  }
-
-  private static boolean isComplete(StringBuilder answer) {
-    int end = answer.indexOf("\r\n\r\n");
-    if (end < 0) {
+      connection.send(
+          RawHttpConnection.request("PUT", key(client), null, "Content-Length", length));
+      connection.send(start);
+      mayFinish.await();
+      connection.send("x");
+      return true;
+    } catch (IOException e) {
       return false;
     }
-    Matcher length = LENGTH.matcher(answer).region(0, end);
-    return answer.length() == end + 4 + (length.find() ? Integer.parseInt(length.group(1)) : 0);
+  }
+
+  private static void assertRefused(Reply reply) {
+    reply.expectProblem(429, "overloaded").requireHeader("Retry-After");
+  }
+
+  private void assertStored(int client, byte[] value) {
+    Reply read = flooded.client().get(key(client) + "?r=all").expect(200);
+    assertThat(Arrays.mismatch(read.body(), value))
+        .as("the first wrong byte of %s", key(client))
+        .isEqualTo(-1);
+  }
+
+  private void assertAbsent(int client) {
+    flooded.client().get(key(client) + "?r=all").expect(404);
+  }
+
+  /** Checks that all nodes accept a write like those of the flood, and have freed their memory. */
+  private void assertRecovered(byte[] value) {
+    for (TestNode node : cluster.nodes()) {
+      await("empty accounts on " + node.id())
+          .untilAsserted(
+              () ->
+                  assertThat(node.client().get("/metrics").text().lines())
+                      .filteredOn(line -> line.startsWith("aitta_memory_used_bytes"))
+                      .isNotEmpty()
+                      .allMatch(line -> line.endsWith(" 0.0")));
+      node.client().put(Paths.key(bucket, node.id()) + "?w=all", value).expect(204);
+      assertThat(node.logSinceStart()).doesNotContain("OutOfMemoryError");
+    }
   }
 }
