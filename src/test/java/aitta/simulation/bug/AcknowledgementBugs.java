@@ -1,5 +1,6 @@
 package aitta.simulation.bug;
 
+import aitta.core.model.NodeId;
 import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
@@ -7,10 +8,14 @@ import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.hint.HintId;
 import aitta.server.store.RequestScope;
 import aitta.simulation.cluster.SimulatedCluster;
+import aitta.simulation.cluster.SimulatedNode;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Planted bugs in how requests are acknowledged and counted towards a quorum. */
 final class AcknowledgementBugs {
@@ -189,6 +194,35 @@ final class AcknowledgementBugs {
                             .replicaSetOf(hint.key().range(SimulatedCluster.RANGES))
                             .owners()))
                 : reply);
+  }
+
+  static BugHooks hintDeletedUndelivered() {
+    return new BugHooks() {
+      private final Set<Long> deliveries = new HashSet<>();
+
+      @Override
+      public void sent(SimulatedNode node, NodeId to, PeerMessage message) {
+        if (message instanceof EventualMessage.Store store
+            && node.disk()
+                .historyOf(new HintId(to, store.key()))
+                .covers(store.siblings().context())) {
+          deliveries.add(store.id());
+        }
+      }
+
+      @Override
+      public PeerMessage.PeerRequest rewriteRequest(
+          SimulatedNode node,
+          NodeId from,
+          PeerMessage.PeerRequest request,
+          ActorRef<PeerMessage.PeerResponse> reply) {
+        if (request instanceof EventualMessage.Store && deliveries.contains(request.id())) {
+          reply.tell(new EventualMessage.Stored(request.id(), 0));
+          return null;
+        }
+        return request;
+      }
+    };
   }
 
   static BugHooks quorumOfOne() {

@@ -74,7 +74,7 @@ public enum PlantedBug implements Supplier<BugHooks> {
   /** A leaving node accepts hints although it is about to stop permanently. */
   HINT_AFTER_DECOMMISSION(
       AcknowledgementBugs::hintAfterDecommission,
-      Check.NO_LOST_WRITE,
+      Check.COPIES_KEPT,
       "departure:2500000148,-abbreviated-contexts"),
   /** A crash loses the last acknowledged event. */
   LAST_EVENT_LOST(AcknowledgementBugs::lastEventLost, Check.COPIES_KEPT, "lost-dots:9132"),
@@ -91,6 +91,9 @@ public enum PlantedBug implements Supplier<BugHooks> {
    */
   HINT_COUNTS_FOR_ANY_OWNER(
       AcknowledgementBugs::hintCountsForAnyOwner, Check.COPIES_KEPT, "slow-owner:399"),
+  /** A node deletes a hint whose delivery the owner has acknowledged but not stored. */
+  HINT_DELETED_UNDELIVERED(
+      AcknowledgementBugs::hintDeletedUndelivered, Check.HINT_KEPT, "all-isolated:9529"),
   /** A quorum read waits for only one replica. */
   QUORUM_OF_ONE(AcknowledgementBugs::quorumOfOne, Check.QUORUM_SIZE, "stale-replica:1"),
   /**

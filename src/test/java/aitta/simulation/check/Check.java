@@ -13,9 +13,11 @@ public enum Check {
   COPIES_ON_DISK(Guarantee.DURABILITY, Guarantee.HINTS_ARE_KEPT),
   /**
    * An acknowledged version stays on as many disks as its quorum required, even after its hints are
-   * delivered.
+   * delivered. An undelivered hint may be dropped once a majority of the owners has the version.
    */
-  COPIES_KEPT(Guarantee.DURABILITY, Guarantee.HINTS_ARE_KEPT),
+  COPIES_KEPT(Guarantee.DURABILITY),
+  /** A node deletes a hint only after an owner has stored the hint's acknowledged versions. */
+  HINT_KEPT(Guarantee.HINTS_ARE_KEPT),
   /**
    * At the end of a run, the owners have each acknowledged version or a version that was allowed to
    * replace it.

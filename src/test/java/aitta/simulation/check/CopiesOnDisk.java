@@ -6,40 +6,38 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Ring;
 import aitta.core.version.Context;
-import aitta.core.version.HybridTime;
-import aitta.core.version.Siblings;
+import aitta.core.version.Dot;
+import aitta.server.eventual.hint.HintId;
 import aitta.simulation.cluster.SimulatedCluster;
 import aitta.simulation.cluster.SimulatedNode;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 
 /**
- * Verifies that an acknowledged write has w copies on disk. This class tracks where hints were
- * sent, so that it can tell whether an {@link Exemption} explains a missing copy.
+ * Verifies that an acknowledged write has w copies on disk. This class tracks which hints were
+ * deleted, so that it can tell whether an {@link Exemption} explains a missing copy.
  */
 public final class CopiesOnDisk {
-  private static final long SAMPLE_NANOS = 100_000_000;
-
   /** Time within which a hint is delivered if its target is reachable. */
   private static final long DELIVERY_NANOS = 2_500_000_000L;
 
-  private record Hint(SimulatedNode holder, Key key, Collection<NodeId> targets, Context context) {}
+  private record DeletedHint(SimulatedNode holder, HintId id, Context history) {}
 
   private final SimulatedCluster cluster;
-  private final List<Hint> hints = new ArrayList<>();
+  private final List<DeletedHint> deletedHints = new ArrayList<>();
 
   public CopiesOnDisk(SimulatedCluster cluster) {
     this.cluster = cluster;
   }
 
-  public void hinted(SimulatedNode holder, Key key, Collection<NodeId> targets, Siblings siblings) {
-    hints.add(new Hint(holder, key, targets, siblings.context()));
+  /** Records a hint that {@code holder} is about to delete from its disk. */
+  public void deletesHint(SimulatedNode holder, HintId hint) {
+    deletedHints.add(new DeletedHint(holder, hint, holder.disk().historyOf(hint)));
   }
 
   /**
@@ -85,14 +83,25 @@ public final class CopiesOnDisk {
     if (holders.size() < w) {
       reasons.addAll(
           Collections.nCopies(cluster.lostDisks().copiesOf(key, done.dot()), Exemption.LOST_COPY));
+      Set<NodeId> unserved = new HashSet<>(); // owners whose hints were deleted undelivered
       for (SimulatedNode node : byCopy.get(false)) {
+        List<NodeId> targets =
+            write.strict() ? List.of() : targetsOfDeletedHints(node, key, done.dot());
         if (ownersBefore.contains(node)
             && !cluster.ownersOf(key).contains(node)
             && !cluster.lostDisks().contains(node.disk())) {
           reasons.add(Exemption.FORMER_OWNER);
-        } else if (!write.strict()) {
-          whyHintIsGone(node, key, done, sentNanos).ifPresent(reasons::add);
+        } else if (!targets.isEmpty() && isRerouted(node, key, targets)) {
+          reasons.add(Exemption.REROUTED_HINT);
+        } else {
+          targets.stream()
+              .filter(target -> !holders.contains(target) && !unserved.contains(target))
+              .findFirst()
+              .ifPresent(unserved::add);
         }
+      }
+      if (holders.size() + reasons.size() > done.n() / 2) {
+        reasons.addAll(Collections.nCopies(unserved.size(), Exemption.EXPIRED_HINT));
       }
       reasons.stream()
           .limit(w - holders.size())
@@ -112,34 +121,20 @@ public final class CopiesOnDisk {
                     .formatted(done.dot(), key, w, holders));
   }
 
-  private Optional<Exemption> whyHintIsGone(
-      SimulatedNode holder, Key key, Outcome.WriteDone done, long sentNanos) {
-    List<NodeId> targets =
-        hints.stream()
-            .filter(
-                hint ->
-                    hint.holder() == holder
-                        && hint.key().equals(key)
-                        && hint.context().covers(done.dot()))
-            .flatMap(hint -> hint.targets().stream())
-            .toList();
-    if (targets.isEmpty()) {
-      return Optional.empty();
-    }
+  private List<NodeId> targetsOfDeletedHints(SimulatedNode holder, Key key, Dot dot) {
+    return deletedHints.stream()
+        .filter(hint -> hint.holder() == holder && hint.id().key().equals(key))
+        .filter(hint -> hint.history().covers(dot))
+        .map(hint -> hint.id().target())
+        .toList();
+  }
+
+  private boolean isRerouted(SimulatedNode holder, Key key, List<NodeId> targets) {
     Ring ring = cluster.ring();
     List<NodeId> owners = cluster.decidedSets().newest(key.range(SimulatedCluster.RANGES)).owners();
-    if (holder.isAbsent()
+    return holder.isAbsent()
         || ring.isLeaving(holder.id)
         || !owners.containsAll(targets)
-        || !ring.members().keySet().containsAll(targets)) {
-      return Optional.of(Exemption.REROUTED_HINT);
-    }
-    long expiry =
-        HybridTime.millis(done.siblings().highestTimestamp()) + cluster.hintMaxAge().toMillis();
-    // The clock of the node with the hint may have jumped forward and back during the write.
-    boolean hasExpired =
-        LongStream.iterate(cluster.timeline().now(), at -> at >= sentNanos, at -> at - SAMPLE_NANOS)
-            .anyMatch(at -> holder.wallMillisAt(at) > expiry);
-    return hasExpired ? Optional.of(Exemption.EXPIRED_HINT) : Optional.empty();
+        || !ring.members().keySet().containsAll(targets);
   }
 }

@@ -27,8 +27,8 @@ public enum Exemption {
    */
   REROUTED_HINT,
   /**
-   * A hint exceeded its maximum age during or just after the write, because of a long pause or
-   * clock skew.
+   * A hint was dropped although its target lacks the version, and the remaining copies suffice for
+   * a majority of the owners. Anti-entropy repairs the target.
    */
   EXPIRED_HINT,
   /**

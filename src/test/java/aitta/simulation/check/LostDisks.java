@@ -6,6 +6,7 @@ import aitta.simulation.cluster.SimulatedNode;
 import aitta.simulation.disk.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -55,7 +56,11 @@ public final class LostDisks {
   }
 
   public boolean contains(SimulatedDisk disk) {
-    return losses.stream().anyMatch(loss -> loss.disk() == disk);
+    return anyMatch(lost -> lost == disk);
+  }
+
+  boolean anyMatch(Predicate<SimulatedDisk> condition) {
+    return losses.stream().map(Loss::disk).anyMatch(condition);
   }
 
   /**

@@ -79,9 +79,6 @@ public record RecordingAssigner(VersionAssigner real, SimulatedNode node, Simula
         version -> {
           cluster.quorums().assigned(node.id, request.write().key(), version.dot());
           cluster.ledger().assigned(request.write(), version, false);
-          cluster
-              .copies()
-              .hinted(node, request.write().key(), request.owners(), version.siblings());
         };
     real.assign(
         new HintStore.AssignVersion(

@@ -321,6 +321,11 @@ public final class WriteLedger {
 
   // Checks
 
+  /** Returns the versions that were acknowledged to their clients. */
+  Set<Dot> acknowledgedVersions(Key key) {
+    return of(key).acknowledged.keySet();
+  }
+
   /** Returns the versions that a strict quorum has acknowledged. */
   List<Dot> strictlyAcknowledged(Key key) {
     return of(key).acknowledged.values().stream()

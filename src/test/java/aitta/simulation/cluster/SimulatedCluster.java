@@ -444,7 +444,7 @@ public final class SimulatedCluster {
    * Returns the maximum age of hints. The age is short in runs with listings, so that hints expire
    * during an outage.
    */
-  public Duration hintMaxAge() {
+  Duration hintMaxAge() {
     return Duration.ofSeconds(lists ? 4 : 40);
   }
 
@@ -520,8 +520,6 @@ public final class SimulatedCluster {
   void onRequest(SimulatedNode to, PeerMessage.PeerRequest request) {
     if (request instanceof EventualMessage.Store store) {
       ledger.sent(store.key(), store.siblings());
-    } else if (request instanceof EventualMessage.StoreHint hint) {
-      copies.hinted(to, hint.key(), hint.targets(), hint.siblings());
     } else if (request instanceof RangeMessage.ApplyCollection apply) {
       apply.keys().forEach(dead -> ledger.collected(dead.key(), dead.digest()));
     }

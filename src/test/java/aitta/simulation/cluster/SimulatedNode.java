@@ -11,11 +11,14 @@ import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Peer;
+import aitta.server.eventual.hint.HintId;
+import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.support.clock.NodeClock;
 import aitta.simulation.check.Check;
+import aitta.simulation.check.HintKeptCheck;
 import aitta.simulation.disk.JournalWrites;
 import aitta.simulation.disk.OpenDisk;
 import aitta.simulation.disk.SimulatedDisk;
@@ -94,14 +97,9 @@ public final class SimulatedNode {
             Duration.ofDays(1000));
   }
 
-  /** Returns this node's wall-clock time, including its skew, at the given simulated time. */
-  public long wallMillisAt(long nanos) {
-    return EPOCH_MILLIS + skewMillis.applyAsLong(nanos / MILLI) + nanos / MILLI;
-  }
-
   private long readWallClock() {
     long nanos = cluster.timeline().now();
-    long millis = wallMillisAt(nanos);
+    long millis = EPOCH_MILLIS + skewMillis.applyAsLong(nanos / MILLI) + nanos / MILLI;
     highestAheadMillis = Math.max(highestAheadMillis, millis - nanos / MILLI);
     return millis;
   }
@@ -125,6 +123,11 @@ public final class SimulatedNode {
           .keys()
           .forEach(
               one -> cluster.ledger().stored(one.key(), one.siblings(), this::hasMajorityReached));
+    } else if (event instanceof HintStore.HintsDeleted deleted) {
+      for (HintId hint : deleted.ids()) {
+        HintKeptCheck.check(cluster, this, hint);
+        cluster.copies().deletesHint(this, hint);
+      }
     } else if (event instanceof TombstoneProtocol.TombstonesCollected collected) {
       long number = collected.collection().number();
       collected

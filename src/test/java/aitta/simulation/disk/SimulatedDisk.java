@@ -2,10 +2,12 @@ package aitta.simulation.disk;
 
 import aitta.core.model.Key;
 import aitta.core.ring.Ring;
+import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.hint.HintId;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.TombstoneProtocol;
@@ -96,25 +98,49 @@ public final class SimulatedDisk {
    * @param orAsHint whether a copy in a hint also counts, not only a copy in a replica
    */
   public boolean holds(Key key, Dot dot, boolean orAsHint) {
-    String hints = HintStore.TABLE.persistenceId();
-    Map<String, TreeMap<byte[], byte[]>> tables = new HashMap<>();
-    flushed.forEach((id, table) -> tables.put(id.persistenceId(), table.copy().rows()));
-    journal.forEach(
-        (id, events) ->
-            replay(events, tables.computeIfAbsent(id, any -> Table.EMPTY.copy().rows())));
+    return historyOf(key, orAsHint).covers(dot);
+  }
+
+  /** Returns all versions of a key that this disk {@linkplain #holds holds}. */
+  public Context historyOf(Key key, boolean orAsHint) {
     byte[] name = RowNames.of(key);
-    for (Map.Entry<String, TreeMap<byte[], byte[]>> table : tables.entrySet()) {
-      Stream<Siblings> rows =
-          table.getKey().equals(hints)
-              ? table.getValue().entrySet().stream()
-                  .filter(row -> orAsHint && NodeState.endsWith(row.getKey(), name))
-                  .map(row -> NodeState.hinted(row.getValue()))
-              : Stream.ofNullable(table.getValue().get(name)).map(SiblingsFormat::decode);
-      if (rows.anyMatch(siblings -> siblings.context().covers(dot))) {
-        return true;
-      }
-    }
-    return false;
+    return persistenceIds()
+        .flatMap(
+            id ->
+                id.equals(HintStore.TABLE.persistenceId())
+                    ? rowsOf(id).entrySet().stream()
+                        .filter(row -> orAsHint && NodeState.endsWith(row.getKey(), name))
+                        .map(row -> NodeState.hinted(row.getValue()))
+                    : Stream.ofNullable(rowsOf(id).get(name)).map(SiblingsFormat::decode))
+        .map(Siblings::context)
+        .reduce(Context.EMPTY, Context::join);
+  }
+
+  /**
+   * Returns the versions in a hint and those that they have replaced. It is empty without the hint.
+   */
+  public Context historyOf(HintId hint) {
+    byte[] row = rowsOf(HintStore.TABLE.persistenceId()).get(hint.row());
+    return row == null ? Context.EMPTY : NodeState.hinted(row).context();
+  }
+
+  private Stream<String> persistenceIds() {
+    return Stream.concat(
+            flushed.keySet().stream().map(TableId::persistenceId), journal.keySet().stream())
+        .distinct();
+  }
+
+  /** Returns the rows that a persistent actor would have after a restart. */
+  private Map<byte[], byte[]> rowsOf(String persistenceId) {
+    Map<byte[], byte[]> rows =
+        flushed.entrySet().stream()
+            .filter(table -> table.getKey().persistenceId().equals(persistenceId))
+            .map(Map.Entry::getValue)
+            .reduce(Table.EMPTY, (older, newer) -> newer)
+            .copy()
+            .rows();
+    replay(journal.getOrDefault(persistenceId, new Events()), rows);
+    return rows;
   }
 
   /** Applies the journal events of a range replica or a hint store to {@code rows}. */
