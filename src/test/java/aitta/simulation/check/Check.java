@@ -86,7 +86,7 @@ public enum Check {
   DELETE_ALL(Guarantee.QUORUM_INTERSECTION),
   /**
    * Once a write is acknowledged, the versions that its client had read and replaced never
-   * reappear.
+   * reappear, unless the write is lost with its disks or an operator accepts its loss.
    */
   REPLACED_STAYS_GONE(Guarantee.NO_RESURRECTION),
   /** At the end of a run, every node can save its continuous backup, and the backup can be read. */

@@ -54,6 +54,11 @@ public enum Exemption {
   OPERATOR_ACCEPTS_LOG,
   /** An operator has given up strong writes that the Raft log of no surviving owner held. */
   ACCEPTED_LOSS,
+  /**
+   * A deleted or overwritten version is back, because an operator accepted a replica that held the
+   * version while no reachable owner held the write that had replaced it.
+   */
+  ACCEPTED_LOSS_OF_DELETE,
   /** A change feed delivered a version, and then the only disk that held the version was lost. */
   FEED_OF_LOST_VERSION,
   /**

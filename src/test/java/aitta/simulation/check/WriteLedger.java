@@ -83,6 +83,8 @@ public final class WriteLedger {
     final Set<Dot> prepared = new HashSet<>(); // assigned but not yet replicated
     // Whether the deadline of a write has passed, keyed by the written value.
     final Map<String, BooleanSupplier> hasExpired = new HashMap<>();
+    // When an operator last accepted a loss that left each version unreplaced, in simulated ns.
+    final Map<Dot, Long> keptByOperator = new HashMap<>();
     // The merged causal context of all garbage-collected tombstones.
     Context collectedHistory = Context.EMPTY;
   }
@@ -102,7 +104,7 @@ public final class WriteLedger {
     return accounts.computeIfAbsent(key, k -> new Account());
   }
 
-  Set<Key> keys() {
+  public Set<Key> keys() {
     return accounts.keySet();
   }
 
@@ -277,6 +279,21 @@ public final class WriteLedger {
   }
 
   /**
+   * Records that an operator accepts replicas that may lack writes. The operator thereby keeps each
+   * of their versions that no reachable owner has replaced.
+   *
+   * @param accepted the merged siblings of those replicas, which exclude caught-up owners
+   * @param ofOwners the merged siblings of the reachable owners
+   */
+  public void lossAccepted(Key key, Siblings accepted, Siblings ofOwners) {
+    Siblings merged = accepted.join(ofOwners);
+    accepted.versions().stream()
+        .map(Version::dot)
+        .filter(merged::has)
+        .forEach(dot -> of(key).keptByOperator.put(dot, nanos.getAsLong()));
+  }
+
+  /**
    * Records an acknowledged write, and the earlier versions that the write must have replaced.
    *
    * @param isQuiet whether the run has no faults; if so, an overwrite must replace all earlier
@@ -417,6 +434,7 @@ public final class WriteLedger {
             write.overwritten.contains(replaced) ? Check.OVERWRITE : Check.REPLACED_STAYS_GONE,
             !shown.has(replaced)
                 || isExempt.getAsBoolean()
+                || isKeptByOperator(key, replaced, one)
                 || lacksHistory(key, write, replaced, isAtRest),
             () -> subject + " shows " + replaced + ", which " + one.dot() + " has replaced");
       }
@@ -433,6 +451,17 @@ public final class WriteLedger {
         Exemption.LOST_COPY,
         lostDisks.copiesOf(key, one.dot()) >= one.replicas()
             && lostDisks.tookLastCopy(key, one.dot()));
+  }
+
+  /**
+   * Whether an operator kept the version {@code old} by accepting a loss after {@code write} began.
+   * A later write must replace {@code old} as usual.
+   */
+  private boolean isKeptByOperator(Key key, Dot old, Acknowledged write) {
+    Long acceptedNanos = of(key).keptByOperator.get(old);
+    return audit.exempts(
+        Exemption.ACCEPTED_LOSS_OF_DELETE,
+        acceptedNanos != null && write.sentNanos() < acceptedNanos);
   }
 
   /**

@@ -145,11 +145,23 @@ public final class NodeState {
    */
   public Siblings held(Key key) {
     int range = key.range(SimulatedCluster.RANGES);
-    Stream<TableId> tables =
-        statistics().repairing().contains(range)
-            ? disk.tables().stream()
-                .filter(table -> table.kind() == TableId.RANGE && table.range() == range)
-            : statistics().of(range).map(ReplicaStatistics.ReplicaSummary::table).stream();
+    return statistics().repairing().contains(range)
+        ? heldInAnyTable(key)
+        : heldIn(statistics().of(range).map(ReplicaStatistics.ReplicaSummary::table).stream(), key);
+  }
+
+  /**
+   * Returns the siblings of a key, merged from the replica and the outdated tables of its range.
+   */
+  Siblings heldInAnyTable(Key key) {
+    int range = key.range(SimulatedCluster.RANGES);
+    return heldIn(
+        disk.tables().stream()
+            .filter(table -> table.kind() == TableId.RANGE && table.range() == range),
+        key);
+  }
+
+  private Siblings heldIn(Stream<TableId> tables, Key key) {
     return tables
         .map(table -> disk.getReadable(table, RowNames.of(key)))
         .filter(Objects::nonNull)

@@ -7,6 +7,7 @@ import aitta.core.request.ListRequest;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Owners;
+import aitta.core.version.Siblings;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.control.DiskWatch;
 import aitta.server.cluster.control.PhaseExchange;
@@ -500,8 +501,33 @@ public final class SimulatedProcess {
             .filter(replica -> replica.recovery() != RecoveryState.CAUGHT_UP)
             .isPresent();
     if (cluster.audit().exempts(Exemption.OPERATOR_ACCEPTS_REPLICA, isWaiting)) {
+      for (Key key : cluster.ledger().keys()) {
+        if (key.range(SimulatedCluster.RANGES) == range) {
+          recordAcceptedLoss(key);
+        }
+      }
       handleRequest(node.id, new RangeMessage.AcceptLoss(0, range), response -> {});
     }
+  }
+
+  /** An accepted loss merges the tables of all reachable nodes, including outdated tables. */
+  private void recordAcceptedLoss(Key key) {
+    int range = key.range(SimulatedCluster.RANGES);
+    Siblings accepted = Siblings.EMPTY;
+    Siblings ofOwners = Siblings.EMPTY;
+    for (SimulatedNode other : cluster.nodes()) {
+      if (other.isUp() && other.process().hasStarted() && cluster.isReachable(node, other)) {
+        NodeState state = other.process().state();
+        boolean isOwner = cluster.ownersOf(range).contains(other);
+        if (isOwner) {
+          ofOwners = ofOwners.join(state.held(key));
+        }
+        if (!isOwner || !state.isCaughtUp(range)) {
+          accepted = accepted.join(state.heldInAnyTable(key));
+        }
+      }
+    }
+    cluster.ledger().lossAccepted(key, accepted, ofOwners);
   }
 
   /**
