@@ -11,10 +11,8 @@
       <variable name="console-level" value="warn"/>
       <appender name="file" class="ch.qos.logback.core.rolling.RollingFileAppender">
         <file>${aitta.log.file}</file>
-        <rollingPolicy class="ch.qos.logback.core.rolling.FixedWindowRollingPolicy">
-          <fileNamePattern>${aitta.log.file}.%i</fileNamePattern>
-          <minIndex>1</minIndex>
-          <maxIndex>${aitta.log.max-files:-4}</maxIndex>
+        <rollingPolicy class="aitta.server.support.process.NumberedFilesPolicy">
+          <maxFiles>${aitta.log.max-files:-4}</maxFiles>
         </rollingPolicy>
         <triggeringPolicy class="ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy">
           <maxFileSize>${aitta.log.max-file-bytes:-16777216}</maxFileSize>

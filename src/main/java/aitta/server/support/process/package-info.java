@@ -1,2 +1,2 @@
-/** The surroundings of the process: signal handling, external log rotation and log filtering. */
+/** The surroundings of the process: signal handling, log rotation and log filtering. */
 package aitta.server.support.process;

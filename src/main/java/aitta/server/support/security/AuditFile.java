@@ -1,12 +1,12 @@
 package aitta.server.support.security;
 
 import aitta.server.support.config.LogSettings;
+import aitta.server.support.process.NumberedFilesPolicy;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.Duration;
@@ -52,13 +52,10 @@ public final class AuditFile {
     appender.setContext(context);
     appender.setName(name);
     appender.setFile(file.toString());
-    FixedWindowRollingPolicy window = new FixedWindowRollingPolicy();
-    window.setContext(context);
-    window.setParent(appender);
-    window.setFileNamePattern(file + ".%i");
-    window.setMinIndex(1);
-    window.setMaxIndex(settings.maxFiles());
-    window.start();
+    NumberedFilesPolicy rotation = new NumberedFilesPolicy();
+    rotation.setParent(appender);
+    rotation.setMaxFiles(settings.maxFiles());
+    rotation.start();
     SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
     size.setContext(context);
     size.setMaxFileSize(new FileSize(settings.maxFileBytes()));
@@ -68,7 +65,7 @@ public final class AuditFile {
     lines.setContext(context);
     lines.setPattern("%msg%n");
     lines.start();
-    appender.setRollingPolicy(window);
+    appender.setRollingPolicy(rotation);
     appender.setTriggeringPolicy(size);
     appender.setEncoder(lines);
     appender.start();

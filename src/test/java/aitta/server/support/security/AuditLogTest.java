@@ -30,7 +30,7 @@ class AuditLogTest {
 
   @BeforeEach
   void open() throws IOException {
-    file = folder.resolve("audit.log");
+    file = folder.resolve("100% audit.log"); // Logback could take this name for a pattern.
     AuditFile.open(file, SETTINGS);
   }
 
