@@ -123,7 +123,8 @@ public final class StateStore implements RowStore, AutoCloseable {
   /**
    * Opens the store in {@code directory}, creating it if necessary.
    *
-   * @throws StorageException if another process or store has the directory open
+   * @throws StorageException if another process or store has the directory open, or if RocksDB
+   *     cannot use its path
    * @throws CorruptionException if a file is missing or corrupt. Corruption inside an SST file is
    *     detected only when that part is read.
    * @throws aitta.server.persistence.state.table.DiskFullException if the disk has no space even
@@ -159,6 +160,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   static StateStore open(Path directory, StateSettings settings, Mode mode) {
+    StoreDirectory.requireSupportedPath(directory.toString());
     if (mode.isReadOnly()) {
       NativeLibrary.ROCKSDB.load();
     } else {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,26 @@ public final class StoreDirectory {
           + " restart. The node then starts empty and copies its data from the other replicas";
 
   private StoreDirectory() {}
+
+  /**
+   * Refuses a path under which RocksDB would look for other files than Java does, and would
+   * therefore take an intact store for a damaged one. RocksDB receives paths in JNI's modified
+   * UTF-8, which equals UTF-8 only up to U+FFFF, and equals other encodings only in ASCII.
+   *
+   * @throws StorageException if the path has any other character
+   */
+  public static void requireSupportedPath(String path) {
+    boolean isUtf8 = System.getProperty("sun.jnu.encoding", "UTF-8").equals("UTF-8");
+    int last = isUtf8 ? 0xffff : 0x7f;
+    OptionalInt unsupported = path.codePoints().filter(character -> character > last).findFirst();
+    if (unsupported.isPresent()) {
+      throw new StorageException(
+          ("RocksDB cannot use the path %s because of the character U+%04X. Rename or move the"
+                  + " directory, so that its path has only ASCII characters")
+              .formatted(path, unsupported.getAsInt()),
+          null);
+    }
+  }
 
   /**
    * Creates the directory if necessary. Rejects a directory that has data files but no CURRENT
