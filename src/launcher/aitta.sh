@@ -21,6 +21,8 @@ if [ "$subcommand" != watch ]; then
   export LC_CTYPE="${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}"
   unset LANG LC_ALL LC_ADDRESS LC_COLLATE LC_IDENTIFICATION LC_MEASUREMENT LC_MESSAGES LC_MONETARY LC_NAME LC_NUMERIC \
     LC_PAPER LC_TELEPHONE LC_TIME
+  # In the C locale, or in one that is not installed, the JVM could not open a file whose path has other letters than ASCII.
+  [ "$(locale charmap 2>/dev/null)" != ANSI_X3.4-1968 ] || LC_CTYPE=C.UTF-8
 fi
 
 # Each step below puts its arguments in front of the others. If an option is repeated, the JVM uses the last one.

@@ -43,7 +43,8 @@ class LauncherTest {
   private List<String> launch(String options, String... arguments) throws IOException {
     ProcessBuilder shell = new ProcessBuilder("sh", "aitta").directory(folder.toFile());
     shell.command().addAll(List.of(arguments));
-    shell.environment().keySet().retainAll(List.of("PATH"));
+    shell.environment().clear();
+    shell.environment().put("PATH", java.getParent() + ":" + System.getenv("PATH"));
     shell.environment().putAll(locale);
     shell.environment().put("JAVA_HOME", javaHome);
     shell.environment().put("JAVA_OPTS", options);
@@ -112,11 +113,27 @@ class LauncherTest {
   @Test
   void nodeGetsOnlyTheCharacterEncodingOfTheLocale() throws IOException {
     Files.writeString(java, "#!/bin/sh\nenv\n");
+    setEncodingOfEveryLocale("UTF-8");
     locale = Map.of("LC_ALL", "tr_TR.UTF-8", "LC_NUMERIC", "fi_FI", "LANG", "de_DE");
     assertThat(launch("", "node"))
         .filteredOn(line -> line.matches("(LC_|LANG).*"))
         .containsExactly("LC_CTYPE=tr_TR.UTF-8");
     assertThat(launch("", "watch")).contains("LC_ALL=tr_TR.UTF-8");
+  }
+
+  @Test
+  void localeWithOnlyAsciiIsReplacedSoThatTheJvmCanOpenAnyPath() throws IOException {
+    Files.writeString(java, "#!/bin/sh\nenv\n");
+    setEncodingOfEveryLocale("ANSI_X3.4-1968");
+    assertThat(launch("", "node")).contains("LC_CTYPE=C.UTF-8");
+    locale = Map.of("LANG", "xx_XX.UTF-8"); // A locale that is not installed acts like C.
+    assertThat(launch("", "node")).contains("LC_CTYPE=C.UTF-8");
+  }
+
+  /** Replaces the program {@code locale}, whose output depends on the installed locales. */
+  private void setEncodingOfEveryLocale(String encoding) throws IOException {
+    Path program = Files.writeString(java.resolveSibling("locale"), "#!/bin/sh\necho " + encoding);
+    assertThat(program.toFile().setExecutable(true)).isTrue();
   }
 
   @Test
