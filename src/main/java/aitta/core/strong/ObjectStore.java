@@ -173,11 +173,7 @@ public final class ObjectStore {
   /** Inserts a notification at a queue index that {@link #noticeCount} returned earlier. */
   public void addNotice(int position, Notice notice) {
     notices.add(position, notice);
-    meter()
-        .store(
-            notice instanceof Notice.Published published
-                ? (long) OVERHEAD_BYTES + published.channel().length + published.message().length
-                : (long) OVERHEAD_BYTES + ((Notice.Changed) notice).key().name().length);
+    meter().store(OVERHEAD_BYTES + notice.bytes());
   }
 
   /** Returns the queue index that the next notification will have. */

@@ -18,11 +18,31 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ClientView {
   /** The key reads as absent, because it was never written, is deleted, or has expired. */
   enum Nothing implements ClientView {
-    INSTANCE
+    INSTANCE;
+
+    @Override
+    public List<Version> versions() {
+      return List.of();
+    }
+
+    @Override
+    public @Nullable String currentEtag() {
+      return null;
+    }
   }
 
   /** A single live version. */
-  record One(Version version) implements ClientView {}
+  record One(Version version) implements ClientView {
+    @Override
+    public List<Version> versions() {
+      return List.of(version);
+    }
+
+    @Override
+    public String currentEtag() {
+      return version.etag();
+    }
+  }
 
   /**
    * Two or more siblings, of which at least one is live, ordered by dot. Expired versions appear as
@@ -31,6 +51,11 @@ public sealed interface ClientView {
   record Several(List<Version> versions) implements ClientView {
     public Several {
       versions = List.copyOf(versions);
+    }
+
+    @Override
+    public String currentEtag() {
+      return etag();
     }
 
     /**
@@ -71,15 +96,8 @@ public sealed interface ClientView {
   }
 
   /** Returns the versions that the client sees, which are none if the key reads as absent. */
-  default List<Version> versions() {
-    return this instanceof One one ? List.of(one.version()) : List.of();
-  }
+  List<Version> versions();
 
   /** Returns the entity tag without quotes, or null if the key reads as absent. */
-  default @Nullable String currentEtag() {
-    if (this instanceof One one) {
-      return one.version().etag();
-    }
-    return this instanceof Several several ? several.etag() : null;
-  }
+  @Nullable String currentEtag();
 }

@@ -9,12 +9,22 @@ import java.util.Set;
 public sealed interface Precondition {
   /** {@code If-None-Match: *}, which requires that the key has no live version. */
   enum NothingLive implements Precondition {
-    INSTANCE
+    INSTANCE;
+
+    @Override
+    public boolean holds(ClientView present) {
+      return present == ClientView.Nothing.INSTANCE;
+    }
   }
 
   /** {@code If-Match: *}, which requires that the key has a live version. */
   enum SomethingLive implements Precondition {
-    INSTANCE
+    INSTANCE;
+
+    @Override
+    public boolean holds(ClientView present) {
+      return present != ClientView.Nothing.INSTANCE;
+    }
   }
 
   /**
@@ -24,6 +34,12 @@ public sealed interface Precondition {
   record Matches(Set<String> etags) implements Precondition {
     public Matches {
       etags = Set.copyOf(etags);
+    }
+
+    @Override
+    public boolean holds(ClientView present) {
+      String etag = present.currentEtag();
+      return etag != null && etags.contains(etag);
     }
   }
 
@@ -35,16 +51,13 @@ public sealed interface Precondition {
     public MatchesNone {
       etags = Set.copyOf(etags);
     }
+
+    @Override
+    public boolean holds(ClientView present) {
+      String etag = present.currentEtag();
+      return etag == null || !etags.contains(etag);
+    }
   }
 
-  default boolean holds(ClientView present) {
-    String etag = present.currentEtag();
-    if (this instanceof Matches matches) {
-      return etag != null && matches.etags().contains(etag);
-    }
-    if (this instanceof MatchesNone none) {
-      return etag == null || !none.etags().contains(etag);
-    }
-    return (this == NothingLive.INSTANCE) == (present == ClientView.Nothing.INSTANCE);
-  }
+  boolean holds(ClientView present);
 }

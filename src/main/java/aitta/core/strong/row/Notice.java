@@ -7,6 +7,9 @@ import aitta.core.model.Key;
  * persisted.
  */
 public sealed interface Notice {
+  /** Returns the size of the key, or of the channel and the message, in bytes. */
+  long bytes();
+
   /**
    * A keyspace notification: a key has changed.
    *
@@ -17,6 +20,11 @@ public sealed interface Notice {
     public static Changed expired(Key key) {
       return new Changed(key, 'x', "expired");
     }
+
+    @Override
+    public long bytes() {
+      return key.name().length;
+    }
   }
 
   /**
@@ -26,5 +34,10 @@ public sealed interface Notice {
    * @param isSharded whether the channel is a shard channel, as in Redis Cluster
    */
   record Published(String bucket, boolean isSharded, byte[] channel, byte[] message)
-      implements Notice {}
+      implements Notice {
+    @Override
+    public long bytes() {
+      return (long) channel.length + message.length;
+    }
+  }
 }

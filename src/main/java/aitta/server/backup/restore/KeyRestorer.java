@@ -160,11 +160,9 @@ record KeyRestorer(
 
   /** Returns the live versions that a client would see. */
   private List<Version> values(Siblings siblings, boolean latest) {
-    ClientView view = ClientView.of(siblings, latest, nowMillis);
-    if (view instanceof ClientView.Several several) {
-      return several.versions().stream().filter(version -> !version.deleted()).toList();
-    }
-    return view instanceof ClientView.One one ? List.of(one.version()) : List.of();
+    return ClientView.of(siblings, latest, nowMillis).versions().stream()
+        .filter(version -> !version.deleted())
+        .toList();
   }
 
   private static boolean hasContentOf(List<Version> versions, Version other) {
