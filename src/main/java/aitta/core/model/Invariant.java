@@ -47,4 +47,17 @@ public final class Invariant {
       throw new Violation(format.formatted(first, second));
     }
   }
+
+  /**
+   * Returns the violation that ends a chain of {@code instanceof} over a sealed type. Its message
+   * names only the type of the value, because the value may hold a client's keys and data.
+   *
+   * @param sealedType a class literal, from which {@code SealedChainsTest} learns which subtypes
+   *     the calling method must test for
+   */
+  public static <T> Violation unexpectedType(Class<T> sealedType, @Nullable T value) {
+    String type = value == null ? "null" : value.getClass().getName();
+    String constant = value instanceof Enum<?> one ? "." + one.name() : "";
+    return new Violation(type + constant + " is not an expected kind of " + sealedType.getName());
+  }
 }
