@@ -217,9 +217,11 @@ public final class WriteRound {
       notStored(reply.from(), sends);
     } else if (reply instanceof Sealed) {
       sealed(reply.from(), sends);
-    } else {
+    } else if (reply instanceof HintNotStored) {
       refusingHints.add(reply.from());
       replaceHolder(reply.from(), sends);
+    } else {
+      throw Invariant.unexpectedType(Reply.class, reply);
     }
     useSpareHolders(sends);
     return sends;

@@ -346,8 +346,10 @@ public final class RaftProtocol {
       reachable(peer.peer(), false);
     } else if (fact instanceof Fact.PeerBack peer) {
       reachable(peer.peer(), true);
+    } else if (fact instanceof Fact.Signal signal) {
+      signal(signal);
     } else {
-      signal((Fact.Signal) fact);
+      throw Invariant.unexpectedType(Fact.class, fact);
     }
     Effects effects = effects();
     checkHardState(before, wasRecovering);

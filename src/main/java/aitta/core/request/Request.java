@@ -1,5 +1,6 @@
 package aitta.core.request;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
@@ -23,7 +24,12 @@ public sealed interface Request {
    * @param strict whether only owners count towards r; otherwise the quorum is sloppy and fallback
    *     nodes count too
    */
-  record Read(Key key, ConsistencyLevel r, boolean strict, Duration timeout) implements Request {}
+  record Read(Key key, ConsistencyLevel r, boolean strict, Duration timeout) implements Request {
+    @Override
+    public boolean isRead() {
+      return true;
+    }
+  }
 
   /**
    * Writes a value or a tombstone.
@@ -59,6 +65,11 @@ public sealed interface Request {
         boolean latest,
         Duration timeout) {
       this(key, content, supersedes, precondition, w, strict, latest, timeout, "");
+    }
+
+    @Override
+    public boolean isRead() {
+      return false;
     }
 
     /**
@@ -206,9 +217,7 @@ public sealed interface Request {
   }
 
   /** Returns whether the request is read-only, and therefore safe to retry. */
-  default boolean isRead() {
-    return !(this instanceof Write);
-  }
+  boolean isRead();
 
   /** Returns the size of the values or commands that the request writes, in bytes. */
   default long writtenBytes() {
@@ -218,7 +227,13 @@ public sealed interface Request {
     if (this instanceof Batch batch) {
       return batch.requests().stream().mapToLong(Request::writtenBytes).sum();
     }
-    return this instanceof RunCommands run && !run.isRead() ? run.commands().length : 0;
+    if (this instanceof RunCommands run) {
+      return run.isRead() ? 0 : run.commands().length;
+    }
+    if (this instanceof Read || this instanceof ReadFields) {
+      return 0;
+    }
+    throw Invariant.unexpectedType(Request.class, this);
   }
 
   /** Returns whether the request is safe to resend when its response may have been lost. */
@@ -249,7 +264,12 @@ public sealed interface Request {
    *
    * @param key the key of the object
    */
-  record ReadFields(Key key, FieldRange range, Duration timeout) implements Request {}
+  record ReadFields(Key key, FieldRange range, Duration timeout) implements Request {
+    @Override
+    public boolean isRead() {
+      return true;
+    }
+  }
 
   /**
    * An atomic batch of requests on strong objects in one range: either all are executed, or none.

@@ -85,21 +85,29 @@ public final class ReconfigurationRound {
     if (!replicaSet.isOwner(from)) {
       return;
     }
-    if (reply instanceof Acceptor.Decided news && news.replicaSet().epoch() > replicaSet.epoch()) {
-      decided = news.replicaSet();
-    } else if (reply instanceof Acceptor.Promised promised && phase == Phase.PREPARING) {
-      agreed.add(from);
-      AcceptedReplicaSet one = promised.accepted();
-      if (one != null && (found == null || one.proposal().compareTo(found.proposal()) > 0)) {
-        found = one;
+    if (reply instanceof Acceptor.Decided news) {
+      if (news.replicaSet().epoch() > replicaSet.epoch()) {
+        decided = news.replicaSet();
       }
-    } else if (reply instanceof Acceptor.Sealed && phase == Phase.ACCEPTING) {
-      agreed.add(from);
+    } else if (reply instanceof Acceptor.Promised promised) {
+      if (phase == Phase.PREPARING) {
+        agreed.add(from);
+        AcceptedReplicaSet one = promised.accepted();
+        if (one != null && (found == null || one.proposal().compareTo(found.proposal()) > 0)) {
+          found = one;
+        }
+      }
+    } else if (reply instanceof Acceptor.Sealed) {
+      if (phase == Phase.ACCEPTING) {
+        agreed.add(from);
+      }
     } else if (reply instanceof Acceptor.Rejected rejected) {
       highest = rejected.promised().compareTo(highest) > 0 ? rejected.promised() : highest;
       refused.add(from);
     } else if (reply instanceof Acceptor.Unaware) {
       refused.add(from);
+    } else {
+      throw Invariant.unexpectedType(Acceptor.Reply.class, reply);
     }
   }
 

@@ -1,5 +1,6 @@
 package aitta.core.strong;
 
+import aitta.core.model.Invariant;
 import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.GroupRecord.Pending;
@@ -98,6 +99,8 @@ public final class ConsumerGroups {
         group.markSeen(entry.consumer(), entry.deliveredMillis());
       }
       group.assign(entry.id(), entry.consumer(), entry.deliveredMillis(), entry.deliveries());
+    } else {
+      throw Invariant.unexpectedType(GroupRecord.class, saved);
     }
   }
 

@@ -1,6 +1,7 @@
 package aitta.core.strong;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.version.Version;
 import java.nio.BufferUnderflowException;
@@ -49,10 +50,16 @@ public final class RestoredFields {
       return name.length == StreamId.BYTES && StreamEntries.Entry.decode(value).size() % 2 == 0;
     }
     GroupRecord row = GroupRecord.decode(name, value);
-    byte[] consumer =
-        row instanceof GroupRecord.Consumer one
-            ? one.name()
-            : row instanceof GroupRecord.Pending entry ? entry.consumer() : new byte[0];
+    byte[] consumer;
+    if (row instanceof GroupRecord.Consumer one) {
+      consumer = one.name();
+    } else if (row instanceof GroupRecord.Pending entry) {
+      consumer = entry.consumer();
+    } else if (row instanceof GroupRecord.Group) {
+      consumer = new byte[0];
+    } else {
+      throw Invariant.unexpectedType(GroupRecord.class, row);
+    }
     return Arrays.equals(row.fieldName(), name)
         && Math.max(row.group().length, consumer.length) <= GroupRecord.MAX_NAME_BYTES;
   }

@@ -1,12 +1,19 @@
 package aitta.server.store;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.core.request.ListRequest;
+import aitta.server.cluster.peer.message.ChannelMessage;
+import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.EventualMessage;
+import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.cluster.peer.message.NodeReport;
+import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RelayMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -40,7 +47,40 @@ public record ConsistencyCheck(int ranges, Function<String, Spread> spreads)
       String bucket = ListRequest.bucketOf(listing.show(), listing.from());
       return bucket == null || listing.ledOnly() == isStrong(bucket);
     }
-    return true;
+    // The remaining requests do not read or write a bucket's keys in an engine that a coordinator
+    // chose. Those about a range are named one by one, because a new one may need a check, as
+    // FetchChanges does.
+    if (request instanceof StrongMessage.RaftPayload
+        || request instanceof StrongMessage.LeaderSuspected
+        || request instanceof StrongMessage.FetchObjects
+        || request instanceof StrongMessage.FetchRows
+        || request instanceof RangeMessage.Compare
+        || request instanceof RangeMessage.FetchLeaves
+        || request instanceof RangeMessage.ListKeys
+        || request instanceof RangeMessage.FetchSiblings
+        || request instanceof RangeMessage.FetchPiece
+        || request instanceof RangeMessage.StoreSiblings
+        || request instanceof RangeMessage.FetchCollection
+        || request instanceof RangeMessage.ApproveCollection
+        || request instanceof RangeMessage.ApplyCollection
+        || request instanceof RangeMessage.FindHints
+        || request instanceof RangeMessage.Confirm
+        || request instanceof RangeMessage.StartRepair
+        || request instanceof RangeMessage.StartCollection
+        || request instanceof RangeMessage.RepairProgress
+        || request instanceof RangeMessage.FetchCaughtUp
+        || request instanceof RangeMessage.AcceptLoss
+        || request instanceof OwnerMessage.OwnershipRequest
+        || request instanceof ChannelMessage.PubSubRequest
+        || request instanceof ControlMessage.ControlRequest
+        || request instanceof FeedMessage.Watch
+        || request instanceof NodeReport
+        || request instanceof RelayMessage
+        || request instanceof PeerMessage.Greet
+        || request instanceof PeerMessage.Unreadable) {
+      return true;
+    }
+    throw Invariant.unexpectedType(PeerMessage.PeerRequest.class, request);
   }
 
   private boolean isStrong(String bucket) {

@@ -1,5 +1,6 @@
 package aitta.server.store;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.peer.LocalHandlers;
@@ -9,6 +10,7 @@ import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RelayMessage;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.store.feed.Watchers;
 import aitta.server.store.listing.RowLister;
@@ -43,6 +45,8 @@ public record ServiceRequests(
       feeds.answer(from, ofFeeds, replyTo);
     } else if (request instanceof ControlMessage.ControlRequest ask) {
       control.answer(ask, replyTo);
+    } else if (!(request instanceof RelayMessage)) { // A peer could nest one in another.
+      throw Invariant.unexpectedType(PeerMessage.PeerRequest.class, request);
     }
   }
 }

@@ -1,5 +1,6 @@
 package aitta.core.strong.request;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.request.FieldOrder;
@@ -122,7 +123,9 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
                     ? ClientContext.NOTHING
                     : Versions.contextOnly(object.value().dot()).seen());
           }
-          Request.Write write = (Request.Write) request;
+          if (!(request instanceof Request.Write write)) {
+            throw Invariant.unexpectedType(Request.class, request);
+          }
           if (write.id().isEmpty()) {
             return write(write);
           }

@@ -5,6 +5,7 @@ import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.core.model.BoundedMap;
 import aitta.core.model.ExplainedFailure;
+import aitta.core.model.Invariant;
 import aitta.server.backup.continuous.BaseFile;
 import aitta.server.backup.continuous.StoredShare;
 import aitta.server.backup.format.BackupHistory;
@@ -325,9 +326,13 @@ public final class NodeBackup {
     if (kind instanceof StoredShare.Continuous) {
       return new Status(node(State.DONE, null, 0, share.storage(), null));
     }
-    return kind instanceof StoredShare.Unfinished
-        ? new Status(node(State.FAILED, null, 0, share.storage(), STOPPED))
-        : null;
+    if (kind instanceof StoredShare.Unfinished) {
+      return new Status(node(State.FAILED, null, 0, share.storage(), STOPPED));
+    }
+    if (kind instanceof StoredShare.Absent) {
+      return null;
+    }
+    throw Invariant.unexpectedType(StoredShare.Kind.class, kind);
   }
 
   /**

@@ -1,5 +1,6 @@
 package aitta.server.backup.storage;
 
+import aitta.core.model.Invariant;
 import aitta.server.support.config.BackupLocation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,9 +56,13 @@ public interface BackupStorage {
    * @param scratch a local directory in which an upload to a bucket collects its current part
    */
   static BackupStorage at(BackupLocation location, Path scratch) {
-    return location instanceof BackupLocation.Bucket bucket
-        ? BucketStorage.at(bucket, scratch)
-        : new DirectoryStorage(((BackupLocation.Directory) location).path());
+    if (location instanceof BackupLocation.Bucket bucket) {
+      return BucketStorage.at(bucket, scratch);
+    }
+    if (location instanceof BackupLocation.Directory directory) {
+      return new DirectoryStorage(directory.path());
+    }
+    throw Invariant.unexpectedType(BackupLocation.class, location);
   }
 
   /** Returns a subfolder, without accessing it. */

@@ -1,5 +1,6 @@
 package aitta.server.cluster.handoff;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.Owners;
@@ -413,12 +414,13 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       change.highest = gaveUp.highest();
       change.round = null;
       change.notBeforeNanos = shared.clock().nanos() + shared.random().nextLong(5 * PAUSE_NANOS);
-    } else if (change
-        .open
-        .byId()
-        .isEmpty()) { // All owners have responded, but too few of them agreed.
-      change.round = null;
-      change.notBeforeNanos = shared.clock().nanos() + PAUSE_NANOS;
+    } else if (step instanceof ReconfigurationRound.Wait) {
+      if (change.open.byId().isEmpty()) { // All owners have responded, but too few of them agreed.
+        change.round = null;
+        change.notBeforeNanos = shared.clock().nanos() + PAUSE_NANOS;
+      }
+    } else {
+      throw Invariant.unexpectedType(ReconfigurationRound.Step.class, step);
     }
   }
 

@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.codec.Rope;
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.request.Outcome;
@@ -79,8 +80,10 @@ public final class PeerFormat {
       start(out, isReply ? COLD_REPLY : COLD_REQUEST, message).putRaw(ColdFormat.encode(message));
     } else if (message instanceof PeerMessage.PeerRequest request) {
       writeRequest(request, out);
+    } else if (message instanceof PeerMessage.PeerResponse response) {
+      writeReply(response, out);
     } else {
-      writeReply((PeerMessage.PeerResponse) message, out);
+      throw Invariant.unexpectedType(PeerMessage.class, message);
     }
   }
 
@@ -101,10 +104,11 @@ public final class PeerFormat {
       RequestFormat.writeConfirmation(ask.confirmation(), out);
     } else if (message instanceof StrongMessage.RaftPayload raftPayload) {
       start(out, 9, raftPayload).putVarint(raftPayload.range()).putBytes(raftPayload.message());
-    } else {
-      EventualMessage.StoreHint hint = (EventualMessage.StoreHint) message;
+    } else if (message instanceof EventualMessage.StoreHint hint) {
       writeNodes(hint.targets(), writeKey(hint.key(), start(out, 6, hint)));
       SiblingsFormat.write(hint.siblings(), out);
+    } else {
+      throw Invariant.unexpectedType(PeerMessage.PeerRequest.class, message);
     }
   }
 
@@ -132,8 +136,10 @@ public final class PeerFormat {
       writeContext(inProgress.made(), start(out, 72, inProgress).putVarint(inProgress.proceedId()));
     } else if (message instanceof RangeMessage.Piece piece) {
       writePiece(piece, start(out, 80, piece));
+    } else if (message instanceof PeerMessage.Proceed) {
+      start(out, 71, message);
     } else {
-      start(out, 71, message); // PeerMessage.Proceed, which has only an id
+      throw Invariant.unexpectedType(PeerMessage.PeerResponse.class, message);
     }
   }
 
@@ -152,8 +158,10 @@ public final class PeerFormat {
       SiblingsFormat.write(done.siblings(), start(out, 76, forwarded));
       done.dot().writeTo(out);
       writeContext(done.seen(), out).putVarint(done.answered()).putVarint(done.n());
+    } else if (forwarded.outcome() instanceof Outcome.CommandsDone done) {
+      start(out, 74, forwarded).putBytes(done.reply());
     } else {
-      start(out, 74, forwarded).putBytes(((Outcome.CommandsDone) forwarded.outcome()).reply());
+      throw Invariant.unexpectedType(Outcome.class, forwarded.outcome());
     }
     out.putVarint(forwarded.executingMicros()).putVarint(forwarded.replicatingMicros());
   }

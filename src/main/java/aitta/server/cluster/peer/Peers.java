@@ -1,6 +1,7 @@
 package aitta.server.cluster.peer;
 
 import aitta.core.codec.FeatureLevel;
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -346,7 +347,9 @@ public final class Peers {
       deliver(from, reply);
       return;
     }
-    PeerMessage.PeerRequest peerRequest = (PeerMessage.PeerRequest) envelope.message();
+    if (!(envelope.message() instanceof PeerMessage.PeerRequest peerRequest)) {
+      throw Invariant.unexpectedType(PeerMessage.class, envelope.message());
+    }
     if (peerRequest instanceof PeerMessage.Greet greet) {
       int level = FeatureLevel.NEWEST.number();
       tell(from, new PeerMessage.Greeted(greet.id(), level, clusterClock.ownMillis()));

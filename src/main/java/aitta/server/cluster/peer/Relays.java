@@ -1,5 +1,6 @@
 package aitta.server.cluster.peer;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.RelayMessage;
 import aitta.server.support.clock.NodeClock;
@@ -137,6 +138,8 @@ public final class Relays implements PeerTransport {
           new RelayMessage.ProbeResponse(0, self, probe.origin(), probe.sentNanos()));
     } else if (message instanceof RelayMessage.ProbeResponse response) {
       confirm(response.origin(), new Path(envelope.from(), response.sentNanos()));
+    } else {
+      throw Invariant.unexpectedType(RelayMessage.class, message);
     }
   }
 

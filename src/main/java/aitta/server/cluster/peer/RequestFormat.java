@@ -3,6 +3,7 @@ package aitta.server.cluster.peer;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.raft.Confirmation;
 import aitta.core.request.ConsistencyLevel;
@@ -58,9 +59,11 @@ final class RequestFormat {
       out.putByte(BATCH).putVarint(several.timeout().toMillis());
       out.putVarint(several.requests().size());
       several.requests().forEach(one -> write(one, out));
-    } else {
+    } else if (request instanceof Request.Write || request instanceof Request.ReadFields) {
       out.putByte(KINDS.indexOf(request.getClass()))
           .putBytes(ColdFormat.RECORDS.encode(request, request.getClass()));
+    } else {
+      throw Invariant.unexpectedType(Request.class, request);
     }
   }
 

@@ -59,7 +59,7 @@ final class CollectionRound {
    */
   record End(int keys, @Nullable String why) implements Step {}
 
-  private enum Wait implements Step {
+  enum Wait implements Step {
     INSTANCE
   }
 

@@ -1,5 +1,6 @@
 package aitta.server.eventual.antientropy;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.SharedContext;
@@ -155,7 +156,10 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
       if (step instanceof ExchangeStep.End end) {
         return end(end);
       }
-      Call call = new Call((ExchangeStep.SendRequest) step);
+      if (!(step instanceof ExchangeStep.SendRequest request)) {
+        throw Invariant.unexpectedType(ExchangeStep.class, step);
+      }
+      Call call = new Call(request);
       calls.put(call.step.tag(), call);
       if (answered != null && call.request instanceof RangeMessage.StoreSiblings) {
         // The piece that has just arrived keeps its memory until it is stored.

@@ -1,5 +1,6 @@
 package aitta.server.eventual.antientropy;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
@@ -282,7 +283,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
 
   private void follow(int range, CollectionRound.Step step) {
     Running one = Objects.requireNonNull(running.get(range));
-    if (step == CollectionRound.WAIT) {
+    if (step instanceof CollectionRound.Wait) {
       return;
     }
     one.open.closeAll();
@@ -313,10 +314,12 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
       listPage(range, page);
     } else if (step instanceof CollectionRound.End end) {
       ended(range, end);
-    } else {
+    } else if (step instanceof CollectionRound.Pause || step instanceof CollectionRound.Settle) {
       Duration wait = step == CollectionRound.Pause.INSTANCE ? PAUSE : settings.settleTime();
       timers.startSingleTimer(new Settled(range), new Settled(range), wait);
       stopPaging(range);
+    } else {
+      throw Invariant.unexpectedType(CollectionRound.Step.class, step);
     }
   }
 

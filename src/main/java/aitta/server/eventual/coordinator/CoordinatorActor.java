@@ -1,5 +1,6 @@
 package aitta.server.eventual.coordinator;
 
+import aitta.core.model.Invariant;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Route;
@@ -66,7 +67,9 @@ public final class CoordinatorActor extends RequestActor {
     if (request instanceof Request.Read read) {
       return ReadCoordinator.create(shared, read, running);
     }
-    Request.Write write = (Request.Write) request;
+    if (!(request instanceof Request.Write write)) {
+      throw Invariant.unexpectedType(Request.class, request);
+    }
     return write.seen().abbreviated()
         ? HistoryCoordinator.create(shared, write, running)
         : RoutedWrite.start(shared, write, ClientContext.NOTHING, running);

@@ -1,5 +1,6 @@
 package aitta.server.eventual.coordinator;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ReadRound;
 import aitta.core.request.Outcome;
@@ -267,10 +268,11 @@ final class ReadCoordinator implements Coordinator {
         // tombstones garbage-collected. A repair would then resurrect the values.
         answer.repairs().forEach(stale -> repair(stale, answer.merged()));
       }
-    } else {
-      ReadRound.GiveUp gaveUp = (ReadRound.GiveUp) step;
+    } else if (step instanceof ReadRound.GiveUp gaveUp) {
       running.answer(
           new Outcome.QuorumNotMet(gaveUp.required(), gaveUp.received(), describe(gaveUp)));
+    } else {
+      throw Invariant.unexpectedType(ReadRound.Step.class, step);
     }
     close();
     return ENDED;

@@ -1,5 +1,6 @@
 package aitta.server.eventual.coordinator;
 
+import aitta.core.model.Invariant;
 import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -68,8 +69,14 @@ record Retry(Supplier<Coordinator> next) implements Coordinator {
    */
   static boolean hasWaitedEnough(
       CoordinatorContext shared, Request request, RunningRequest running) {
-    boolean isStrict =
-        request instanceof Request.Write write ? write.strict() : ((Request.Read) request).strict();
+    boolean isStrict;
+    if (request instanceof Request.Write write) {
+      isStrict = write.strict();
+    } else if (request instanceof Request.Read read) {
+      isStrict = read.strict();
+    } else {
+      throw Invariant.unexpectedType(Request.class, request);
+    }
     long timeout = request.timeout().toNanos();
     long waited = shared.clock().nanos() - (running.deadlineNanos() - timeout);
     return !isStrict && waited >= Math.min(shared.fallbackAfter().toNanos(), timeout / 2);

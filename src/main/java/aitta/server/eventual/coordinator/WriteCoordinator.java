@@ -197,8 +197,10 @@ class WriteCoordinator implements Coordinator {
       } else if (step == WriteStep.End.INSTANCE) {
         close();
         return ENDED;
-      } else {
+      } else if (step == WriteStep.ReadContext.INSTANCE) {
         return readContext();
+      } else {
+        throw Invariant.unexpectedType(WriteStep.class, step);
       }
     }
     if (running.isAnswered() && !mayLinger()) {
@@ -440,7 +442,7 @@ class WriteCoordinator implements Coordinator {
             new EventualMessage.StoreHint(0, request.key(), hint.targets(), siblings),
             HINT_BUDGET_MILLIS);
       }
-    } else {
+    } else if (send instanceof WriteRound.SendStore) {
       running.send(
           send.to(),
           new EventualMessage.Store(
@@ -450,6 +452,8 @@ class WriteCoordinator implements Coordinator {
               sent.own().incarnation(),
               sent.own().seqNr(),
               sent.route().epoch()));
+    } else {
+      throw Invariant.unexpectedType(WriteRound.Send.class, send);
     }
   }
 

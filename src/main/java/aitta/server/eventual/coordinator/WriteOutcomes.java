@@ -1,5 +1,6 @@
 package aitta.server.eventual.coordinator;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
@@ -23,7 +24,9 @@ final class WriteOutcomes {
     if (outcome instanceof NextVersion.TooMany many) {
       return new Outcome.TooManySiblings(many.count(), many.bytes());
     }
-    NextVersion.NeverAssigned never = (NextVersion.NeverAssigned) outcome;
+    if (!(outcome instanceof NextVersion.NeverAssigned never)) {
+      throw Invariant.unexpectedType(NextVersion.class, outcome);
+    }
     return new Outcome.InvalidContext(
         "names write %s of a writer that has made only %s writes"
             .formatted(never.counter(), never.assigned()));

@@ -1,6 +1,7 @@
 package aitta.server.eventual.hint;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
@@ -210,7 +211,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
             ? new EventualMessage.DataReply(fetch.id(), known, true)
             : new EventualMessage.DigestReply(fetch.id(), known.digest(), true);
       }
-      return heldHints((RangeMessage.FindHints) request);
+      if (request instanceof RangeMessage.FindHints find) {
+        return heldHints(find);
+      }
+      throw Invariant.unexpectedType(PeerMessage.PeerRequest.class, request);
     } catch (StorageException | MalformedException e) {
       logDiskError("Cannot look up hints", e);
       return request.refusal(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));

@@ -205,6 +205,8 @@ final class PendingBatch {
       }
     } else if (oldest instanceof Collected collected) {
       events.add(new TombstoneProtocol.TombstonesCollected(collected.collection()));
+    } else if (oldest != null) {
+      throw Invariant.unexpectedType(Change.class, oldest);
     }
     if (acceptor != null && changes.isEmpty()) {
       events.add(

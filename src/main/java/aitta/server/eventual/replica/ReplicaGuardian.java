@@ -1,6 +1,7 @@
 package aitta.server.eventual.replica;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
@@ -215,8 +216,10 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (request instanceof OwnerMessage.OwnershipRequest vote) {
       return submit(new OwnershipProtocol.Vote(vote, deadline, replyTo));
     }
-    RangeMessage.RangeMaintenanceRequest ofRange = (RangeMessage.RangeMaintenanceRequest) request;
-    return submit(new RangeReplica.RangeRequest(message.from(), ofRange, deadline, replyTo));
+    if (request instanceof RangeMessage.RangeMaintenanceRequest ofRange) {
+      return submit(new RangeReplica.RangeRequest(message.from(), ofRange, deadline, replyTo));
+    }
+    throw Invariant.unexpectedType(PeerMessage.PeerRequest.class, request);
   }
 
   // Reads
@@ -249,10 +252,13 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       boolean isCaughtUp =
           summary.isCaughtUp()
               || !lost.isEmpty() && !mayLack && summary.replicaSet().equals(gatheredFrom);
-      return request instanceof EventualMessage.Fetch fetch
-          ? fetch(fetch, isCaughtUp, running)
-          : ((EventualMessage.FetchContext) request)
-              .toResponse(committed(request.key(), running), isCaughtUp);
+      if (request instanceof EventualMessage.Fetch fetch) {
+        return fetch(fetch, isCaughtUp, running);
+      }
+      if (request instanceof EventualMessage.FetchContext fetch) {
+        return fetch.toResponse(committed(request.key(), running), isCaughtUp);
+      }
+      throw Invariant.unexpectedType(EventualMessage.ReplicaRequest.class, request);
     } catch (StorageException | MalformedException e) {
       onReadFailure(e);
       return request.refusal(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
@@ -395,10 +401,12 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       return onReady(ready, running);
     } else if (report instanceof RangeReplica.Restarting restarting) {
       return onRestarting(restarting, running);
+    } else if (report instanceof RangeReplica.Damaged damaged) {
+      return onDamaged(damaged);
+    } else if (report instanceof RangeReplica.Outdated outdated) {
+      return onUnusable(outdated);
     }
-    return report instanceof RangeReplica.Damaged damaged
-        ? onDamaged(damaged)
-        : onUnusable((RangeReplica.Outdated) report);
+    throw Invariant.unexpectedType(RangeReplica.Report.class, report);
   }
 
   private Behavior<Command> onReady(RangeReplica.Ready ready, Running running) {

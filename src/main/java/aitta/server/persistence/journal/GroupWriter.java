@@ -2,6 +2,7 @@ package aitta.server.persistence.journal;
 
 import aitta.core.codec.Hashes;
 import aitta.core.codec.Rope;
+import aitta.core.model.Invariant;
 import aitta.server.persistence.journal.index.IdIndex;
 import aitta.server.persistence.journal.index.JournalIndex;
 import aitta.server.persistence.journal.segment.JournalException;
@@ -108,6 +109,9 @@ final class GroupWriter implements Runnable {
         commitAndSync();
         active.rollOver(false);
         active.dropEmpty();
+      } else if (!(submission instanceof Submission.Barrier
+          || submission instanceof Submission.Probe)) {
+        throw Invariant.unexpectedType(Submission.class, submission);
       }
       group.addCallback(submission.outcome());
     } catch (JournalException refused) {

@@ -3,6 +3,7 @@ package aitta.server.store.admin;
 import aitta.api.ClusterReport;
 import aitta.api.MovePlan;
 import aitta.core.codec.FeatureLevel;
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.Moves;
@@ -261,10 +262,14 @@ public record MemberAdmin(
     if (verdict instanceof DeparturePlan.Refused refused) {
       return new MemberOutcome.Conflict(refused.reason());
     }
-    return verdict instanceof DeparturePlan.Granted
-        ? new MemberOutcome.Conflict(
-            "the cluster membership changed while this request was running; try again")
-        : new MemberOutcome.Unknown("no node of the ring has the id '" + id + "'");
+    if (verdict instanceof DeparturePlan.Granted) {
+      return new MemberOutcome.Conflict(
+          "the cluster membership changed while this request was running; try again");
+    }
+    if (verdict instanceof DeparturePlan.Unknown) {
+      return new MemberOutcome.Unknown("no node of the ring has the id '" + id + "'");
+    }
+    throw Invariant.unexpectedType(DeparturePlan.Verdict.class, verdict);
   }
 
   private static MovePlan plan(List<Moves.Move> moves, Forecast forecast) {

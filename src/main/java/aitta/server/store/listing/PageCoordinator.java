@@ -1,5 +1,6 @@
 package aitta.server.store.listing;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.model.Spread;
 import aitta.core.request.ConsistencyLevel;
@@ -147,6 +148,9 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     ListingRound.Step step = round.step();
     if (step instanceof ListingRound.Done over) {
       return round.isMoving() ? pause() : end(over.outcome());
+    }
+    if (!(step instanceof ListingRound.Wait)) {
+      throw Invariant.unexpectedType(ListingRound.Step.class, step);
     }
     round.nextRequests().forEach(this::ask);
     return this;

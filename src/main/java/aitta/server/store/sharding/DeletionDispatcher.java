@@ -1,6 +1,7 @@
 package aitta.server.store.sharding;
 
 import aitta.api.DeletionReport;
+import aitta.core.model.Invariant;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -149,8 +150,12 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
         ready.entity().tell(BulkDeletion.Run.INSTANCE);
         started(start.job().sharded(), start);
       }
+    } else if (response instanceof BulkDeletion.Progress progress) {
+      return onReport(progress.report());
+    } else if (!(response instanceof BulkDeletion.Unknown)) {
+      throw Invariant.unexpectedType(BulkDeletion.Response.class, response);
     }
-    return response instanceof BulkDeletion.Progress progress ? onReport(progress.report()) : this;
+    return this;
   }
 
   private Behavior<Command> onEntityTimedOut(String entityId) {

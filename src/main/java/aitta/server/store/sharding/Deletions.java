@@ -1,6 +1,7 @@
 package aitta.server.store.sharding;
 
 import aitta.api.DeletionReport;
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlRequests;
@@ -64,6 +65,9 @@ public record Deletions(
             response -> {
               if (response instanceof DeletionDispatcher.Started started) {
                 return new NodeReply.Given<>(started.report());
+              }
+              if (!(response instanceof DeletionDispatcher.Refused)) {
+                throw Invariant.unexpectedType(DeletionDispatcher.StartResponse.class, response);
               }
               return response == DeletionDispatcher.Refused.TOO_MANY
                   ? new NodeReply.Given<>(null)

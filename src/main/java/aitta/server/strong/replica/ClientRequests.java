@@ -196,6 +196,8 @@ final class ClientRequests implements LeaderExecution.Host {
       step.accept(new Fact.Propose(write.at(), new Change(write.effects())));
     } else if (executed instanceof LeaderExecution.ConfirmLeadership read) {
       step.accept(new Fact.Read(read.read()));
+    } else if (executed != null) {
+      throw Invariant.unexpectedType(LeaderExecution.Step.class, executed);
     }
   }
 
@@ -233,8 +235,11 @@ final class ClientRequests implements LeaderExecution.Host {
       pending.rejected(proposal.at(), leader);
     } else if (notification instanceof Effects.ProposalUncertain) {
       pending.deposed(leader);
-    } else if (!(notification instanceof Effects.RebuildTable)) {
+    } else if (notification instanceof Effects.FetchSnapshot
+        || notification instanceof Effects.OwnershipEnded) {
       pending.fail(); // The table is about to be replaced or deleted.
+    } else if (!(notification instanceof Effects.RebuildTable)) {
+      throw Invariant.unexpectedType(Effects.Notification.class, notification);
     }
   }
 
@@ -259,7 +264,7 @@ final class ClientRequests implements LeaderExecution.Host {
     } else if (command == Timeout.LIVENESS_CHECK) {
       execution.onLivenessTimeout();
     } else if (command != Timeout.RESUME_EXECUTION) { // A call of advance follows every command.
-      throw new IllegalArgumentException("an active replica does not handle " + command);
+      throw Invariant.unexpectedType(Command.class, command);
     }
   }
 

@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.codec.Rope;
+import aitta.core.model.Invariant;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.strong.replica.RaftReplica.EntriesAppended;
 import aitta.server.strong.replica.RaftReplica.EntriesApplied;
@@ -95,9 +96,11 @@ public final class RaftEventSerializer extends ManifestSerializer {
       writeList(chunk.differences(), row -> write(row, out), out);
     } else if (event instanceof SnapshotCompleted snapshot) {
       out.putByte(SNAPSHOT_COMPLETED).putRaw(RaftFormat.encode(snapshot.at()));
-    } else {
+    } else if (event instanceof ObjectsDiscarded discarded) {
       out.putByte(OBJECTS_DISCARDED);
-      writeList(((ObjectsDiscarded) event).rows(), out::putBytes, out);
+      writeList(discarded.rows(), out::putBytes, out);
+    } else {
+      throw Invariant.unexpectedType(Event.class, event);
     }
     out.endRecord();
   }

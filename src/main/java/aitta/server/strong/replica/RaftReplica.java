@@ -3,6 +3,7 @@ package aitta.server.strong.replica;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
@@ -343,8 +344,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         rows.add(RaftTable.putLoss(recorded.loss()));
       } else if (event instanceof SnapshotChunkInstalled chunk) {
         rows.addAll(chunk.differences());
+      } else if (event instanceof ObjectsDiscarded discarded) {
+        discarded.rows().forEach(row -> rows.add(RowChange.delete(row)));
       } else {
-        ((ObjectsDiscarded) event).rows().forEach(row -> rows.add(RowChange.delete(row)));
+        throw Invariant.unexpectedType(Event.class, event);
       }
       return this;
     }

@@ -3,6 +3,7 @@ package aitta.server.strong.table;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
@@ -142,8 +143,10 @@ public final class RaftFormat {
     } else if (body instanceof Message.RecoveryRequest recall) {
       write(recall.newest(), out.putByte(11).putLong(recall.id()))
           .putByte(recall.hasVoted() ? 1 : 0);
+    } else if (body instanceof Message.Signal signal) {
+      out.putByte(FIRST_SIGNAL + signal.ordinal());
     } else {
-      out.putByte(FIRST_SIGNAL + ((Message.Signal) body).ordinal());
+      throw Invariant.unexpectedType(Message.Body.class, body);
     }
   }
 

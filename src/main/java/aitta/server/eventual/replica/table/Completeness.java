@@ -1,6 +1,7 @@
 package aitta.server.eventual.replica.table;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.Invariant;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,13 @@ public sealed interface Completeness {
     if (this instanceof CaughtUp caughtUp) {
       return (caughtUp.directoryId() + '@' + caughtUp.epoch()).getBytes(StandardCharsets.UTF_8);
     }
-    return this == Partial.ONLY_NEW_WRITES ? new byte[0] : null;
+    if (this == Partial.ONLY_NEW_WRITES) {
+      return new byte[0];
+    }
+    if (this == Partial.MAY_HAVE_OLD_DATA) {
+      return null;
+    }
+    throw Invariant.unexpectedType(Completeness.class, this);
   }
 
   /**
