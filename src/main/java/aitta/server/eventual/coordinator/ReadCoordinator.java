@@ -135,9 +135,6 @@ final class ReadCoordinator implements Coordinator {
       round.replied(from, data.siblings(), data.caughtUp());
     } else if (reply instanceof EventualMessage.DigestReply digested) {
       round.replied(from, digested.digest(), digested.caughtUp());
-    } else if (ReadMemory.isTooLarge(reply)) {
-      ask(new ReadRound.ReplicaRequest(from, false, true));
-      return this;
     } else if (bypassesSeal && Retry.hasReplica(reply)) {
       askForHints(from);
       return this;

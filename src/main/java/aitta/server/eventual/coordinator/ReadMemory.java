@@ -72,15 +72,9 @@ final class ReadMemory {
         return permit.tryOverdraw(Math.max(0, received - permit.bytes()));
       }
     } else if (limit != null && limit == limit()) {
-      isExceeded |= reply instanceof EventualMessage.DigestReply || isTooLarge(reply);
+      isExceeded |= reply instanceof EventualMessage.DigestReply;
     }
     return true;
-  }
-
-  /** Returns whether a node of release 1.1.0 refused because its value exceeds the size limit. */
-  static boolean isTooLarge(PeerMessage.PeerResponse reply) {
-    return reply instanceof PeerMessage.Refused refused
-        && refused.reason() == PeerMessage.Reason.TOO_LARGE;
   }
 
   /** Releases all memory that this read has reserved. This method is idempotent. */

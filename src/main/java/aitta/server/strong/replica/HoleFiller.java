@@ -78,7 +78,6 @@ final class HoleFiller {
   private byte[] cursor = SnapshotChunk.FIRST; // where the current pass over the holes continues
   private @Nullable Span wanted; // the span that has been requested
   private long requestId;
-  private long snapshotRequestId;
   private int rounds;
   private boolean isDue = true;
   private boolean isActive;
@@ -148,27 +147,10 @@ final class HoleFiller {
 
   /** Records a response, and returns the committed entry that it reveals, or null. */
   @Nullable Position take(NodeId from, PeerMessage.PeerResponse response) {
-    if (wanted == null) {
-      return null;
-    } else if (response.id() == snapshotRequestId) {
-      peers.ask(
-          from,
-          new StrongMessage.FetchObjects(
-              requestId, table.range(), wanted.from(), setup.transfers().minBatchBytes()),
-          0);
-    } else if (response.id() != requestId) {
+    if (wanted == null || response.id() != requestId) {
       return null;
     } else if (response instanceof StrongMessage.RowsPage page) {
       pages.put(from, new Page(SnapshotChunk.decode(page.part()), page.isComplete()));
-    } else if (response instanceof StrongMessage.ObjectsPage page) {
-      pages.put(from, new Page(SnapshotChunk.decode(page.part()), true));
-    } else if (response instanceof PeerMessage.Refused refused
-        && refused.reason() == PeerMessage.Reason.NOT_UNDERSTOOD) {
-      // Release 1.1.0 serves any rows of a snapshot, once its first chunk has been requested.
-      peers.ask(
-          from,
-          new StrongMessage.FetchObjects(snapshotRequestId, table.range(), new byte[0], 1),
-          0);
     }
     Page page = pages.get(from);
     return page != null && page.isComplete() ? page.chunk().at() : null;
@@ -253,8 +235,6 @@ final class HoleFiller {
       continueAt(SnapshotChunk.FIRST, RETRY_MILLIS);
     } else if (wanted != null || slot.acquire()) {
       requestId = wanted != null ? requestId : peers.open(replica, RaftReplica.RowsReceived::new);
-      peers.close(snapshotRequestId);
-      snapshotRequestId = peers.open(replica, RaftReplica.RowsReceived::new);
       wanted = span;
       isDue = false;
       StrongMessage.FetchRows fetch =
@@ -399,7 +379,6 @@ final class HoleFiller {
   void close() {
     slot.release();
     peers.close(requestId);
-    peers.close(snapshotRequestId);
     pages.clear();
     wanted = null;
     rounds = 0;

@@ -88,7 +88,6 @@ final class SnapshotReceiver {
   private long requestedNanos;
   private TransferSlots.Slot slot;
   private int silentRequests;
-  private Runnable keepAlive = () -> {};
 
   /**
    * Creates an idle receiver.
@@ -233,10 +232,6 @@ final class SnapshotReceiver {
         from = rows.next();
         phase = Phase.READY;
         if (from.length == 0) {
-          // A leader of release 1.1.0 keeps the later entries only while it gets chunk requests.
-          StrongMessage.FetchObjects noRows =
-              new StrongMessage.FetchObjects(reply.id(), range, SnapshotChunk.END, 1);
-          keepAlive = () -> peers.ask(source, noRows, 0);
           leader = null;
           load(from);
         }
@@ -307,7 +302,6 @@ final class SnapshotReceiver {
     if (written.isLast()) {
       end();
     } else {
-      keepAlive.run();
       load(written.rows().next());
     }
   }

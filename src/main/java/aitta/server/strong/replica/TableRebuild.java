@@ -94,7 +94,7 @@ final class TableRebuild {
     return next != null;
   }
 
-  /** Stores a page. A replica of release 1.1.0 serves none, so it must be upgraded or stopped. */
+  /** Stores a page, and requests the next one. */
   void take(PeerMessage.PeerResponse response) {
     if (response.id() == id && response instanceof StrongMessage.RowsPage page) {
       Source source = endRequest();

@@ -124,14 +124,6 @@ class DamagedRangeTest {
   }
 
   @Test
-  void peersOfAnEarlierReleaseSupplyTheRowsFromASnapshot() {
-    begin(A, B, C);
-    replicas.values().forEach(replica -> replica.knowsFetchRows = false);
-    damage(A, row("oats"));
-    assertNothingIsLost();
-  }
-
-  @Test
   void keyWithoutACopyFailsUntilItsLossIsAcceptedAndEveryOwnerHasResponded() {
     begin(A, B, C);
     members.owners().forEach(this::stop);

@@ -20,7 +20,6 @@ import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.engine.Retention;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
@@ -95,9 +94,6 @@ public final class RaftReplicaUnderTest {
   volatile Runnable beforeLongRun = () -> {};
 
   volatile FeatureLevel level = FeatureLevel.NEWEST;
-
-  /** False imitates release 1.1.0. */
-  volatile boolean knowsFetchRows = true;
 
   /** Selects the peer requests that this replica never receives. */
   volatile Predicate<PeerMessage.PeerRequest> drops = request -> false;
@@ -282,9 +278,7 @@ public final class RaftReplicaUnderTest {
       PeerMessage.PeerRequest request,
       long deadlineNanos,
       ActorRef<PeerMessage.PeerResponse> replyTo) {
-    if (request instanceof StrongMessage.FetchRows && !knowsFetchRows) {
-      replyTo.tell(new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_UNDERSTOOD, ""));
-    } else if (!drops.test(request)) {
+    if (!drops.test(request)) {
       router.answer(from, request, deadlineNanos, replyTo);
     }
   }

@@ -142,10 +142,7 @@ class SnapshotReceiverTest {
     first.begin(new NodeId("other"));
     first.onInstalled(first.part());
     assertThat(first.part().from()).isEqualTo(row(2));
-    assertThat(requests)
-        .as("two chunks, and an empty request that keeps the leader's transfer open")
-        .extracting(FetchObjects::from)
-        .containsExactly(new byte[0], row(2), SnapshotChunk.END);
+    assertThat(requests).extracting(FetchObjects::from).containsExactly(new byte[0], row(2));
   }
 
   /** Delivers a whole snapshot, whose chunks have slightly more than 100 bytes each. */
