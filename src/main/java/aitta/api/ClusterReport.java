@@ -87,8 +87,7 @@ public record ClusterReport(
    * @param hintsFor the number of those writes by target node
    * @param catchingUp the number of the node's replicas that may still lack data and therefore do
    *     not count towards a strict read quorum
-   * @param setAside 0, except for a 1.x node, which counts its {@code set-aside-*} directories with
-   *     data that other nodes may lack
+   * @param setAside always 0; only release 1.x set data aside
    * @param start the script that restarts the node; null unless the node is unreachable and {@code
    *     aitta cluster} started it on this machine
    * @param usedBytes the disk space that the node's data and event journal take, including deleted

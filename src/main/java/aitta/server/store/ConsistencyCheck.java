@@ -68,7 +68,6 @@ public record ConsistencyCheck(int ranges, Function<String, Spread> spreads)
         || request instanceof RangeMessage.StartRepair
         || request instanceof RangeMessage.StartCollection
         || request instanceof RangeMessage.RepairProgress
-        || request instanceof RangeMessage.FetchCaughtUp
         || request instanceof RangeMessage.AcceptLoss
         || request instanceof OwnerMessage.OwnershipRequest
         || request instanceof ChannelMessage.PubSubRequest

@@ -98,8 +98,6 @@ public final class ColdFormat {
           entry("started", RangeMessage.Started.class),
           entry("repair-progress", RangeMessage.RepairProgress.class),
           entry("progress", RangeMessage.Progress.class),
-          entry("fetch-caught-up", RangeMessage.FetchCaughtUp.class),
-          entry("caught-up", RangeMessage.CaughtUp.class),
           entry("accept-loss", RangeMessage.AcceptLoss.class),
           entry("fetch-changes", RangeMessage.FetchChanges.class),
           entry("changes", RangeMessage.Changes.class));

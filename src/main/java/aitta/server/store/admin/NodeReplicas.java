@@ -15,10 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param caughtUp the epoch of each replica of eventual buckets that counts towards strict quorums,
  *     by range
  * @param raft the progress of each Raft replica that the node has started, by range
- * @param blocked the ranges whose Raft replicas are blocked by lost or damaged data; null from
- *     release 1.1.0
- * @param unreadable describes the keys that disk corruption has destroyed, by range; null from
- *     release 1.1.0
+ * @param blocked the ranges whose Raft replicas are blocked by lost or damaged data
+ * @param unreadable describes the keys that disk corruption has destroyed, by range
  * @param unlinked the members to which the node has no direct link; null from release 2.0.0
  */
 record NodeReplicas(
@@ -26,6 +24,6 @@ record NodeReplicas(
     Set<String> hintTargets,
     Map<Integer, Integer> caughtUp,
     Map<Integer, ReplicaProgress> raft,
-    @Nullable List<Integer> blocked,
-    @Nullable Map<Integer, List<String>> unreadable,
+    List<Integer> blocked,
+    Map<Integer, List<String>> unreadable,
     @Nullable List<String> unlinked) {}

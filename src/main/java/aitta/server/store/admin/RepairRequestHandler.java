@@ -63,8 +63,6 @@ public record RepairRequestHandler(
       replyTo.tell(compare.refusal(Reason.STARTING, detail));
     } else if (request instanceof RangeMessage.StartCollection start) {
       collector.tell(new TombstoneCollector.Collect(start.range()));
-    } else if (request instanceof RangeMessage.FetchCaughtUp fetch) {
-      replyTo.tell(new RangeMessage.CaughtUp(fetch.id(), caughtUp(), logs.waiting()));
     } else if (request instanceof RangeMessage.AcceptLoss accept) {
       replyTo.tell(acceptLoss(accept));
     } else if (request instanceof RangeMessage.RepairProgress progress) {
@@ -78,10 +76,6 @@ public record RepairRequestHandler(
       return false;
     }
     return true;
-  }
-
-  private int[] caughtUp() {
-    return replicas.ranges().stream().filter(this::isCaughtUp).mapToInt(range -> range).toArray();
   }
 
   private boolean isCaughtUp(int range) {

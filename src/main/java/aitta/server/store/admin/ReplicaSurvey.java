@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -228,7 +227,7 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
   /** Describes the destroyed keys of a range that its owners still wait for. */
   List<String> unreadable(int range) {
     return behind(range).stream()
-        .flatMap(owner -> Stream.ofNullable(replicasOf(owner.value()).unreadable()))
+        .map(owner -> replicasOf(owner.value()).unreadable())
         .flatMap(byRange -> byRange.getOrDefault(range, List.of()).stream())
         .distinct()
         .toList();
@@ -244,13 +243,7 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
   }
 
   private boolean isBlocked(String owner, ReplicaSet set) {
-    List<Integer> blocked = replicasOf(owner).blocked();
-    if (blocked != null) {
-      return blocked.contains(set.range());
-    }
-    // Release 1.1.0 reports only that a replica lacks data, which a leader would supply.
-    ReplicaProgress own = progress(owner, set);
-    return !own.isIntact() && !own.equals(ReplicaProgress.UNKNOWN) && leaderOf(set).isEmpty();
+    return replicasOf(owner).blocked().contains(set.range());
   }
 
   /** Returns whether a node is reachable but has not reported. */

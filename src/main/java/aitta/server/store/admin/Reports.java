@@ -190,7 +190,7 @@ public final class Reports {
         hintsFor,
         report.catchingUp(),
         report.diskFull(),
-        report.orphanedFolders(),
+        0,
         status == ClusterReport.Status.UNREACHABLE ? starts.get(id.value()) : null,
         hasDisk ? report.usedBytes() : null,
         hasDisk ? report.freeBytes() : null,

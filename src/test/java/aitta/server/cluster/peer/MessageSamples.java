@@ -326,8 +326,6 @@ final class MessageSamples {
         "progress",
         new RangeMessage.Progress(
             31, List.of(new RangeMessage.RangeRepair(17, 1L << 40, 300, 2, true))));
-    all.put("fetch-caught-up", new RangeMessage.FetchCaughtUp(33));
-    all.put("caught-up", new RangeMessage.CaughtUp(33, new int[] {17}, new int[] {18}));
     all.put("accept-loss", new RangeMessage.AcceptLoss(32, 17));
     all.putAll(ofChanges());
     return all;

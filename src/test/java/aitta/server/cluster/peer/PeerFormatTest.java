@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -158,6 +159,7 @@ class PeerFormatTest {
     Map<String, byte[]> all = golden("messages-2.txt");
     all.putAll(golden("messages-2-strict-listing.txt"));
     all.putAll(golden("messages-2-since-1.1.0.txt"));
+    all.keySet().removeAll(List.of("fetch-caught-up", "caught-up")); // Only release 1.x used them.
     return all;
   }
 

@@ -256,7 +256,7 @@ class ClusterReportTest {
     reports.put(
         id(2),
         new NodeReport(
-            0, 0, 0, Map.of(), Map.of(), 0, false, 3, toTwo, 0, "", "", 0, 0, 0, List.of(), 0, 0, 0,
+            0, 0, 0, Map.of(), Map.of(), 0, false, 0, toTwo, 0, "", "", 0, 0, 0, List.of(), 0, 0, 0,
             Map.of()));
     reports.put(
         id(3),
@@ -268,9 +268,6 @@ class ClusterReportTest {
             new ClusterReport.Transfer(3, "n1", "n2", 10, 100, 5, 18L),
             new ClusterReport.Transfer(4, null, "n3", 0, 7, 0, null));
     assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).transfers()).hasSize(1);
-    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).nodes())
-        .extracting(ClusterReport.Node::setAside)
-        .containsExactly(0, 3, 0, 0);
   }
 
   @Test

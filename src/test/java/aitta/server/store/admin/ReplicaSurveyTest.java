@@ -43,7 +43,7 @@ class ReplicaSurveyTest {
 
   private void report(String node, ReplicaProgress progress) {
     NodeReplicas sent =
-        new NodeReplicas(null, Set.of(), BOTH, Map.of(0, progress), List.of(), null, null);
+        new NodeReplicas(null, Set.of(), BOTH, Map.of(0, progress), List.of(), Map.of(), null);
     nodes.put(node, Json.parse(Json.text(sent), NodeReplicas.class));
   }
 
@@ -70,12 +70,6 @@ class ReplicaSurveyTest {
     assertThat(stop(node).obstacles().get(0).ranges()).containsExactly(ranges);
   }
 
-  private void reportAsPreviousRelease(String node, ReplicaProgress progress) {
-    Map<String, ?> sent =
-        Map.of("hintTargets", Set.of(), "caughtUp", BOTH, "raft", Map.of(0, progress));
-    nodes.put(node, Json.parse(Json.text(sent), NodeReplicas.class));
-  }
-
   @Test
   void rangeIsLostOnceAMajorityWaitsForADestroyedKey() {
     NodeReplicas damaged =
@@ -95,24 +89,11 @@ class ReplicaSurveyTest {
   }
 
   @Test
-  void raftReplicaOfThePreviousReleaseIsBlockedIfItLacksDataAndHasNoLeader() {
-    lose("c", MissingNode.Reason.UNREACHABLE);
-    reportAsPreviousRelease("b", new ReplicaProgress(1, 0, 0, false, false, Map.of()));
-    assertThat(survey().lostRanges()).isEmpty();
-
-    report("a", FOLLOWER);
-    assertThat(survey().lostRanges()).containsExactly(0);
-    assertThat(survey().behind(0)).containsExactly(new NodeId("b"));
-
-    reportAsPreviousRelease("b", ReplicaProgress.UNKNOWN);
-    assertThat(survey().lostRanges()).isEmpty();
-  }
-
-  @Test
   void rangeIsLostIfTheOthersWaitForASnapshotOfADamagedTable() {
     ReplicaProgress copying = new ReplicaProgress(1, 4, 0, false, false, Map.of());
     nodes.put(
-        "a", new NodeReplicas(null, Set.of(), BOTH, Map.of(0, FOLLOWER), List.of(0), null, null));
+        "a",
+        new NodeReplicas(null, Set.of(), BOTH, Map.of(0, FOLLOWER), List.of(0), Map.of(), null));
     report("b", copying);
     assertThat(survey().lostRanges()).isEmpty();
     report("c", ReplicaProgress.UNKNOWN);
@@ -156,23 +137,25 @@ class ReplicaSurveyTest {
   void eventualReplicaMustBeCaughtUpInTheCurrentEpoch() {
     nodes.put(
         "c",
-        new NodeReplicas(null, Set.of(), Map.of(0, 1), Map.of(0, FOLLOWER), List.of(), null, null));
+        new NodeReplicas(
+            null, Set.of(), Map.of(0, 1), Map.of(0, FOLLOWER), List.of(), Map.of(), null));
     expectRefusal("a", "c is catching up", 1);
     nodes.put(
         "c",
         new NodeReplicas(
-            null, Set.of(), Map.of(0, 1, 1, 2), Map.of(0, FOLLOWER), List.of(), null, null));
+            null, Set.of(), Map.of(0, 1, 1, 2), Map.of(0, FOLLOWER), List.of(), Map.of(), null));
     expectRefusal("a", "the owners are changing", 1);
   }
 
   @Test
   void ownerWithPendingHintsOrAFullDiskDoesNotCount() {
-    nodes.put("d", new NodeReplicas(null, Set.of("c"), Map.of(), Map.of(), List.of(), null, null));
+    nodes.put(
+        "d", new NodeReplicas(null, Set.of("c"), Map.of(), Map.of(), List.of(), Map.of(), null));
     expectRefusal("a", "hints", 0, 1);
     nodes.put(
         "c",
         new NodeReplicas(
-            "has a full disk", Set.of(), BOTH, Map.of(0, FOLLOWER), List.of(), null, null));
+            "has a full disk", Set.of(), BOTH, Map.of(0, FOLLOWER), List.of(), Map.of(), null));
     expectRefusal("a", "c has a full disk", 0, 1);
   }
 
@@ -180,7 +163,7 @@ class ReplicaSurveyTest {
   void leadersMemoryOfAFollowerDoesNotCountOnceThatFollowerHasLostItsLog() {
     report("c", ReplicaProgress.UNKNOWN);
     expectRefusal("a", "recovering", 0);
-    nodes.put("c", new NodeReplicas(null, Set.of(), BOTH, Map.of(), List.of(), null, null));
+    nodes.put("c", new NodeReplicas(null, Set.of(), BOTH, Map.of(), List.of(), Map.of(), null));
     expectRefusal("b", "recovering", 0);
   }
 
@@ -243,7 +226,8 @@ class ReplicaSurveyTest {
   void rangeIsLostIfAnOwnerCouldCatchUpOnlyWithARemovedOne() {
     nodes.put(
         "b",
-        new NodeReplicas(null, Set.of(), Map.of(0, 1), Map.of(0, FOLLOWER), List.of(), null, null));
+        new NodeReplicas(
+            null, Set.of(), Map.of(0, 1), Map.of(0, FOLLOWER), List.of(), Map.of(), null));
     lose("c", MissingNode.Reason.UNREACHABLE);
     assertThat(survey().lostRanges()).isEmpty();
     missing.clear();
@@ -254,7 +238,8 @@ class ReplicaSurveyTest {
   void onlyRelayBetweenTheOtherOwnersMustNotStop() {
     nodes.put(
         "b",
-        new NodeReplicas(null, Set.of(), BOTH, Map.of(0, FOLLOWER), List.of(), null, List.of("c")));
+        new NodeReplicas(
+            null, Set.of(), BOTH, Map.of(0, FOLLOWER), List.of(), Map.of(), List.of("c")));
     expectRefusal("a", "b would not reach c", 0, 1);
     assertThat(stop("b").ok()).isTrue();
     assertThat(stop("c").ok()).isTrue();

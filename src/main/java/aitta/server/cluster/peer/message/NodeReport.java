@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  *     one of the two nodes was unreachable
  * @param catchingUp the number of replicas that do not yet count towards strict reads
  * @param diskFull whether the node rejects new data
- * @param orphanedFolders 0, except from a 1.x node; see {@code ClusterReport.Node#setAside}
+ * @param orphanedFolders always 0; the format requires the field
  * @param transfers the ranges being transferred to the node, at most {@value #MAX_TRANSFERS}
  * @param logs the number of ranges for which the node has a Raft log
  * @param version the release of Aitta that the node runs
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * @param wallMillis the node's wall clock in epoch milliseconds
  * @param usedBytes the size of the node's RocksDB files and event journal; 0 if it is unknown
  * @param freeBytes the free space on the node's disk; valid only if {@code usedBytes} is not 0
- * @param alerts the conditions that only the node itself can detect; empty before release 2.0.0
+ * @param alerts the conditions that only the node itself can detect
  * @param scrubbedMillis when the last pass of the scrub ended, in epoch milliseconds, or 0
  * @param stateBytes the size of the node's RocksDB files and memtables; 0 before release 2.1.0
  * @param reserveBytes the free space at which the disk counts as full; 0 before release 2.1.0

@@ -63,7 +63,6 @@ public sealed interface PeerMessage {
           RangeMessage.HeldHints,
           RangeMessage.Started,
           RangeMessage.Progress,
-          RangeMessage.CaughtUp,
           RangeMessage.Changes,
           OwnerMessage.Voted,
           OwnerMessage.OwnerState,
@@ -110,8 +109,8 @@ public sealed interface PeerMessage {
   record Proceed(long id) implements PeerResponse {}
 
   /**
-   * The request of the {@link aitta.server.cluster.peer.Handshake}, in which two nodes exchange
-   * their feature levels, from which release 1.1.0 learns what it may send.
+   * The request of the {@link aitta.server.cluster.peer.Handshake}, in which two nodes compare
+   * their clocks. No supported release reads the levels, but the format requires them.
    *
    * @param level the number of the newest {@link aitta.core.codec.FeatureLevel} that the sender
    *     supports
@@ -165,7 +164,7 @@ public sealed interface PeerMessage {
     UNAWARE,
     /** The node is leaving the cluster and accepts no new hints. */
     LEAVING,
-    /** The key's data exceeds the request's size limit, or would not fit into one journal event. */
+    /** The key's data would exceed the size limit for siblings. */
     TOO_LARGE,
     /**
      * The receiver does not know this type of request, or the requester does not know the response

@@ -322,20 +322,6 @@ public final class RangeMessage {
   }
 
   /**
-   * Asks the receiver which of its replicas have caught up. Only release 1.1.0 sends this request.
-   */
-  public record FetchCaughtUp(long id) implements RangeMaintenanceRequest {}
-
-  /**
-   * The response to {@link FetchCaughtUp}.
-   *
-   * @param ranges the ranges whose replicas have caught up
-   * @param logs the ranges whose Raft replicas may have lost entries and are waiting to recover
-   *     them
-   */
-  public record CaughtUp(long id, int[] ranges, int[] logs) implements PeerMessage.PeerResponse {}
-
-  /**
    * Notifies the receiver that an operator has accepted data loss in a range. The receiver's
    * replica then counts as caught up, and its Raft replica continues from the most up-to-date
    * reachable log.

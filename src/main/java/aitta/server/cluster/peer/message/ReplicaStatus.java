@@ -19,8 +19,7 @@ import java.util.List;
  *     this state, so that it can be recovered if the replica is lost.
  * @param keptFrom the number from which the replica keeps its rounds of tombstone garbage
  *     collection, or 0. It keeps the last round in any case.
- * @param lost the only rows that a damaged replica may lack. It is empty for any other replica, and
- *     in release 1.1.0.
+ * @param lost the only rows that a damaged replica may lack. It is empty for any other replica.
  * @param hasOutdatedTable whether the replica has set rows aside that an accepted loss would merge
  */
 public record ReplicaStatus(
