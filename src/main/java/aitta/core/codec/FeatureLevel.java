@@ -17,6 +17,13 @@ public record FeatureLevel(int number, String build, String what) {
   public static final FeatureLevel SECOND =
       new FeatureLevel(2, "1.1.0", "the formats for large data, diagnosis and replication plans");
 
+  /**
+   * The level that every other node must support, although the cluster may still be at {@link
+   * #SECOND}. Nodes of release 1.x support only lower levels.
+   */
+  public static final FeatureLevel THIRD =
+      new FeatureLevel(3, "2.0.0", "the formats of release 2.0.0");
+
   /** The level at which future owners follow the Raft log, and a leave can be cancelled. */
   public static final FeatureLevel FOURTH =
       new FeatureLevel(4, "2.1.0", "the formats of release 2.1.0");

@@ -41,12 +41,10 @@ final class SystemConfig {
         "pekko.remote.artery.advanced.inbound-lanes", settings.memory().resources().inboundLanes());
 
     own.put("pekko.cluster.roles", List.copyOf(roles.toRoles()));
-    Config compat = Lifecycle.compatibility(settings).toConfig();
     return settings
         .pekko()
         .withFallback(ConfigFactory.parseMap(own, "settings of the node"))
         .withFallback(ConfigFactory.parseMap(parts, "settings of the node's parts"))
-        .withFallback(compat)
         .withFallback(ConfigFactory.parseResources("pekko.conf"))
         .withFallback(ConfigFactory.defaultReference())
         .resolve();

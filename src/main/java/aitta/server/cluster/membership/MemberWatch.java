@@ -57,8 +57,9 @@ final class MemberWatch {
     directory = MemberDirectory.of(systems.values());
   }
 
+  /** A node of release 1.x never counts, even if a node of 2.0.0 or 2.1.0 has admitted it. */
   private boolean isRunning(ObservedMember system) {
-    return system.reachable() && !gossip.hasExited(system);
+    return system.reachable() && system.roles().isSupported() && !gossip.hasExited(system);
   }
 
   private ObservedMember merge(ObservedMember member, ObservedMember probed) {

@@ -353,8 +353,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       noteRing(from);
     }
     pingers.replace(from.at(), true);
-    respond(from.at(), new StatusResponse(message.nonce(), own(), ownVersion, digests()));
-    String mismatch = Refusals.mismatch(from, own());
+    NodeStatus reported = Refusals.statusFor(from, own());
+    respond(from.at(), new StatusResponse(message.nonce(), reported, ownVersion, digests()));
+    String mismatch = Refusals.mismatch(from, reported);
     if (mismatch.isEmpty()) {
       callBack(from.at(), from.uid());
     } else if (isNewProblem(from.node() + ": " + mismatch)) {
@@ -426,7 +427,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     pingers.replace(from.at(), true);
     String mismatch = Refusals.mismatch(own(), from);
     if (serving && !mismatch.isEmpty() && from.hasRing() && isNewProblem(mismatch)) {
-      getContext().getLog().error("Found another cluster: {}", mismatch);
+      String found = from.roles().isSupported() ? "another cluster" : "an unsupported release";
+      getContext().getLog().error("Found {}: {}", found, mismatch);
     }
     if (settingsPhase == SettingsPhase.FETCHING && Refusals.accepts(own(), from)) {
       exchange.request(response, now);
@@ -537,7 +539,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
     hasListened |= hasWaited || plan.hasFoundCluster();
     boolean mayProceed = hasListened && !ended && !plan.isIdHeldElsewhere();
-    if (!serving && mayProceed && own().hasRing() && !plan.awaitsAdmission()) {
+    if (!serving && mayProceed && own().hasRing()) {
       serving = true;
       // The next responses start the exchange of the ring.
       getContext().getSelf().tell(Tick.INSTANCE);

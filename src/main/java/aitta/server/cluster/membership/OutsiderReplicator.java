@@ -272,10 +272,8 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
               key.id(),
               Objects.requireNonNull(items.get(key.id())).serializer().toBinary(change));
       for (ObservedMember peer : peers) {
-        if (peer.roles().knowsOutsiders()) {
-          write.awaited.add(peer.at());
-          gossip.send(peer.at(), NAME, new Share(id, copy));
-        }
+        write.awaited.add(peer.at());
+        gossip.send(peer.at(), NAME, new Share(id, copy));
       }
       getContext().scheduleOnce(timeout, getContext().getSelf(), new TimedOut(id));
     }

@@ -83,7 +83,7 @@ final class PeerProbes {
     }
     List<NodeStatus> accepted = accepted(own);
     accepted.forEach(peer -> peer.running().forEach(other -> targets.add(other.at())));
-    live.forEach(member -> targets.removeAll(List.of(member.at(), member.configuredAt())));
+    live.forEach(member -> targets.remove(member.at()));
     accepted.forEach(peer -> targets.add(peer.at()));
     targets.remove(own.at());
     targets.forEach(at -> ask(at, own, isSearch, now));
@@ -108,7 +108,6 @@ final class PeerProbes {
       ping(at, own, 0, 0, now); // No status has the version 0.
     } else if (known != null
         && (!isSearch || known.detector.isAvailable())
-        && known.status.roles().knowsOutsiders()
         && own.sharesRingWith(known.status)) {
       ping(at, own, known.status.uid(), known.version, now);
     } else {
@@ -117,8 +116,7 @@ final class PeerProbes {
   }
 
   private static boolean isPekkoMember(HostPort at, NodeStatus own) {
-    return own.members().stream()
-        .anyMatch(member -> member.at().equals(at) && member.roles().knowsOutsiders());
+    return own.members().stream().anyMatch(member -> member.at().equals(at));
   }
 
   private void ping(HostPort at, NodeStatus own, long knownUid, long knownVersion, long now) {
@@ -184,10 +182,10 @@ final class PeerProbes {
     return answers().stream().filter(peer -> Refusals.accepts(own, peer)).toList();
   }
 
-  /** Returns the accepted nodes that can be outsiders, including those that fell silent. */
+  /** Returns the accepted nodes as outsiders, including those that fell silent. */
   List<ObservedMember> outsiders(NodeStatus own) {
     return responders.values().stream()
-        .filter(one -> one.status.roles().knowsOutsiders() && Refusals.accepts(own, one.status))
+        .filter(one -> Refusals.accepts(own, one.status))
         .filter(one -> !own.hasRing() || !mayBeDuplicate(one.status))
         .map(
             one ->

@@ -95,7 +95,7 @@ final class SettingsExchange {
    */
   void request(Membership.StatusResponse probed, long nowMillis) {
     NodeStatus peer = probed.from();
-    if (!hasSettings(peer)) {
+    if (!peer.hasRing()) {
       return;
     }
     Fetch fetch = fetches.get(peer.at());
@@ -113,10 +113,6 @@ final class SettingsExchange {
             peer.at(), OutsiderReplicator.NAME, new OutsiderReplicator.Share(fetch.id, copy));
       }
     }
-  }
-
-  private static boolean hasSettings(NodeStatus peer) {
-    return peer.hasRing() && peer.roles().knowsOutsiders();
   }
 
   /** A fetch starts again when its peer restarts, or learns that this node is a member. */
@@ -142,7 +138,7 @@ final class SettingsExchange {
   /** Returns those of the responding peers whose settings have not arrived completely. */
   List<NodeId> awaited(List<NodeStatus> responding) {
     return responding.stream()
-        .filter(peer -> hasSettings(peer) && completed().noneMatch(fetch -> isCurrent(fetch, peer)))
+        .filter(peer -> peer.hasRing() && completed().noneMatch(fetch -> isCurrent(fetch, peer)))
         .map(NodeStatus::node)
         .sorted()
         .toList();

@@ -220,7 +220,7 @@ public final class RedisPorts {
 
   /**
    * Returns the address that each reachable node advertises. The node that started first comes
-   * first. Nodes of release 1.1 announce no start time, and are ordered by their age in Pekko.
+   * first.
    */
   private static Map<NodeId, HostPort> endpoints(
       ClusterView view, Function<MemberRoles, String> address) {
@@ -229,11 +229,7 @@ public final class RedisPorts {
         .filter(
             member -> view.isReachable(member.node()) && !address.apply(member.roles()).isEmpty())
         .sorted(
-            Comparator.comparingLong(
-                    (ObservedMember member) ->
-                        member.roles().knowsOutsiders()
-                            ? member.roles().startedAtMillis()
-                            : member.age())
+            Comparator.comparingLong((ObservedMember member) -> member.roles().startedAtMillis())
                 .thenComparing(ObservedMember::node))
         .forEach(
             member -> endpoints.put(member.node(), HostPort.parse(address.apply(member.roles()))));

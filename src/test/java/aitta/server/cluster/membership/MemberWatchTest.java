@@ -2,12 +2,12 @@ package aitta.server.cluster.membership;
 
 import static aitta.server.cluster.membership.MembershipSamples.at;
 import static aitta.server.cluster.membership.MembershipSamples.current;
-import static aitta.server.cluster.membership.MembershipSamples.gone;
 import static aitta.server.cluster.membership.MembershipSamples.id;
 import static aitta.server.cluster.membership.MembershipSamples.outsider;
-import static aitta.server.cluster.membership.MembershipSamples.up;
+import static aitta.server.cluster.membership.MembershipSamples.supporting;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.view.LocalNode;
@@ -23,6 +23,14 @@ class MemberWatchTest {
   private final FakeGossip gossip = new FakeGossip();
   private final MemberWatch watch =
       new MemberWatch(gossip, new LocalNode(current(1, 1), MembershipSamples.COMPAT, at(1), 1));
+
+  private static ObservedMember up(int number) {
+    return new ObservedMember(current(number, 1), at(number), number, MemberStage.UP, number, true);
+  }
+
+  private static ObservedMember gone(int number) {
+    return up(number).withReachable(false);
+  }
 
   private MemberDirectory merge(ObservedMember member, ObservedMember probed) {
     gossip.members = List.of(up(1), member);
@@ -49,6 +57,16 @@ class MemberWatchTest {
     assertThat(merge(gone(2), outsider(2).withReachable(false)).present()).containsExactly(up(1));
     gossip.exited = Set.of(outsider(2).uid());
     assertThat(merge(gone(2), outsider(2)).present()).containsExactly(up(1));
+  }
+
+  @Test
+  void memberOfRelease1IsUnreachable() {
+    ObservedMember old =
+        new ObservedMember(supporting(FeatureLevel.SECOND, 2), at(2), 2, MemberStage.UP, 2, true);
+    gossip.members = List.of(up(1), old);
+    watch.refresh(List.of());
+    assertThat(watch.directory().present()).containsExactly(up(1));
+    assertThat(watch.deadMembers(RING)).isEmpty();
   }
 
   @Test

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * 7602, and so on.
  */
 public final class MembershipSamples {
-  /** The level in the sample files. Release 1.1.0 also reports it until it has a ring. */
+  /** The level in the sample files. */
   public static final FeatureLevel FIRST_LEVEL =
       new FeatureLevel(1, "1.0.0", "the formats of the first release");
 
@@ -116,6 +116,15 @@ public final class MembershipSamples {
    * Returns the roles of a node of this release, whereas {@link #roles} are those of an older one.
    */
   public static MemberRoles current(int number, long start) {
+    return supporting(FeatureLevel.NEWEST, number, start);
+  }
+
+  /** Returns the roles of a node whose release supports the levels up to {@code newest}. */
+  public static MemberRoles supporting(FeatureLevel newest, int number) {
+    return supporting(newest, number, 1);
+  }
+
+  private static MemberRoles supporting(FeatureLevel newest, int number, long start) {
     return new MemberRoles(
         id(number),
         "default",
@@ -124,7 +133,7 @@ public final class MembershipSamples {
         start,
         "",
         "dir" + number,
-        FeatureLevel.NEWEST.number(),
+        newest.number(),
         0,
         false,
         start,

@@ -70,9 +70,8 @@ class PeerProbesTest {
   }
 
   @Test
-  void nodeOfAnOlderReleaseIsNoOutsiderAndGetsNoShortProbes() {
+  void nodeOfAnUnsupportedReleaseIsNoOutsider() {
     respond(node(2).as(roles(2, 1, "r")).serving(), 0, 1);
-    assertThat(round()).containsExactly("Probe 7602");
     assertThat(probes.outsiders(own)).isEmpty();
   }
 

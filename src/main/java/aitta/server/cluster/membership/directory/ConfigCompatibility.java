@@ -1,10 +1,7 @@
 package aitta.server.cluster.membership.directory;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The settings that must be equal on all nodes of a cluster.
@@ -23,23 +20,6 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
 
   public static ConfigCompatibility of(String cluster, int ranges, int replicas) {
     return new ConfigCompatibility(cluster, ranges, replicas, HASH, WIRE);
-  }
-
-  /** Returns these settings in the form that a node of release 1.1 checks when it joins. */
-  public Config toConfig() {
-    return ConfigFactory.parseMap(
-            Map.of(
-                "cluster",
-                cluster,
-                "ranges",
-                ranges,
-                "replicas",
-                replicas,
-                "hash",
-                hash,
-                "wire",
-                wire))
-        .atKey("aitta-compat");
   }
 
   /**

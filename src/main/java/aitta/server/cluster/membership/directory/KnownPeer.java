@@ -3,14 +3,13 @@ package aitta.server.cluster.membership.directory;
 import aitta.core.model.NodeId;
 import aitta.server.support.config.HostPort;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The information about a peer that is remembered while the peer is unreachable and across
  * restarts.
  *
- * @param addresses the peer's latest address, followed by its configured address if it is a node of
- *     release 1.1 on a fallback port
+ * @param addresses the peer's latest address. An entry that an earlier release stored for a node of
+ *     release 1.1 on a fallback port also has the configured address, in second place.
  * @param http the address of the peer's HTTP API
  */
 public record KnownPeer(
@@ -20,8 +19,8 @@ public record KnownPeer(
   }
 
   public static KnownPeer of(MemberRoles roles, HostPort address) {
-    List<HostPort> addresses = Stream.of(address, roles.configuredAt(address)).distinct().toList();
-    return new KnownPeer(roles.node(), addresses, roles.http(), roles.zone(), roles.weight());
+    return new KnownPeer(
+        roles.node(), List.of(address), roles.http(), roles.zone(), roles.weight());
   }
 
   /** Returns the address at which the peer listens when it is next started. */

@@ -1,5 +1,6 @@
 package aitta.server.cluster.membership.directory;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.server.support.config.HostPort;
 import java.util.HashMap;
@@ -18,12 +19,11 @@ import java.util.function.UnaryOperator;
  *     as several members, the member with the highest number is current
  * @param ring the id of the node's ring at startup, or empty
  * @param directory the id of the node's data directory
- * @param level the number of the newest {@link aitta.core.codec.FeatureLevel} that the node
- *     supports
- * @param port the node's configured port for peers, or 0 if its version does not announce the port
+ * @param level the number of the newest {@link FeatureLevel} that the node supports
+ * @param port the node's port for peers, which only releases up to 2.1.0 read
  * @param foundsAlone whether the node would create a cluster by itself if its directory were empty
- * @param startedAtMillis when the actor system started, in ms since 1970; 0 for a node of release
- *     1.1
+ * @param startedAtMillis when the actor system started, in ms since 1970. It must not be 0, which
+ *     releases 2.0.0 and 2.1.0 take for a node of release 1.x.
  * @param redis the host and port of the node's plain Redis port, or empty
  * @param redisCluster the host and port of the node's port for Redis Cluster clients, or empty
  */
@@ -46,17 +46,9 @@ public record MemberRoles(
   private static final Set<String> NAMES =
       Set.of("node", "zone", "weight", "http", "start", "ring", "dir", "level");
 
-  /** Returns whether the node's release can serve as an outsider and talk to outsiders. */
-  public boolean knowsOutsiders() {
-    return startedAtMillis != 0;
-  }
-
-  /**
-   * Returns the configured address of the node at {@code at}. A node of release 1.1 may listen on a
-   * fallback port instead.
-   */
-  public HostPort configuredAt(HostPort at) {
-    return port == 0 ? at : new HostPort(at.host(), port);
+  /** Returns whether this release can run in one cluster with the node's release. */
+  public boolean isSupported() {
+    return level >= FeatureLevel.THIRD.number();
   }
 
   public Set<String> toRoles() {

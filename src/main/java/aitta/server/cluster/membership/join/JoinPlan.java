@@ -56,16 +56,6 @@ public record JoinPlan(NodeStatus own, List<NodeStatus> peers) {
         .anyMatch(other -> other.node().equals(own.node()) && !other.at().equals(own.at()));
   }
 
-  /**
-   * Returns whether this node is about to be admitted to a cluster with nodes of release 1.1. They
-   * do not talk to outsiders, so the node would fail its requests if it served before that.
-   */
-  public boolean awaitsAdmission() {
-    return own.members().isEmpty()
-        && peers.stream().anyMatch(peer -> !peer.roles().knowsOutsiders() && peer.joined())
-        && peers.stream().flatMap(peer -> peer.members().stream()).noneMatch(this::blocksAdmission);
-  }
-
   private boolean blocksAdmission(ObservedMember member) {
     return !member.node().equals(own.node())
         && !member.reachable()

@@ -38,12 +38,11 @@ public final class Refusals {
           "node %s cannot join the cluster of node %s at %s, which needs %s",
           joining.node(), peer.node(), peer.at(), peer.level().describeRequirement());
     }
-    // A node without a ring has no level yet. A member of the same ring learns the level by gossip.
-    int peerLevel = peer.hasRing() ? peer.level().number() : peer.roles().level();
-    if (!joining.hasRing() && peerLevel < FeatureLevel.SECOND.number()) {
+    if (!peer.roles().isSupported()) {
       return String.format(
-          "node %s cannot join the cluster of node %s at %s, which has %s",
-          joining.node(), peer.node(), peer.at(), FeatureLevel.TOO_OLD);
+          "node %s cannot run in one cluster with node %s at %s, which runs release 1.x; stop that"
+              + " node, or upgrade the whole cluster to release 2.0.0 first",
+          joining.node(), peer.node(), peer.at());
     }
     if (joining.hasRing() && peer.hasRing() && !joining.ring().equals(peer.ring())) {
       return String.format(
@@ -77,6 +76,9 @@ public final class Refusals {
         return Optional.of(ExitReason.idInUse(own.node(), peer.at()));
       }
     }
+    if (!own.serving() && isRunningUnsupportedRelease(peer, own)) {
+      return Optional.of(ExitReason.refusal(mismatch(own, peer)));
+    }
     // A node that has removed itself stops once it has notified the other nodes.
     if (!own.sharesRingWith(peer) || own.removed().containsKey(own.node())) {
       return Optional.empty();
@@ -90,6 +92,27 @@ public final class Refusals {
     return peer.level().number() > own.roles().level()
         ? Optional.of(ExitReason.refusal(mismatch(own, peer)))
         : Optional.empty();
+  }
+
+  /** Returns whether a node of release 1.x runs in the cluster that this node is about to enter. */
+  private static boolean isRunningUnsupportedRelease(NodeStatus peer, NodeStatus own) {
+    return !peer.roles().isSupported()
+        && peer.isEstablished()
+        && (!own.hasRing() || own.sharesRingWith(peer) && !own.removed().containsKey(peer.node()));
+  }
+
+  /**
+   * Returns the status with which this node responds to a probe of {@code peer}.
+   *
+   * <p>Of this node and a node of release 1.x, the one that starts later must stop. {@link #byPeer}
+   * stops this node. Release 1.x stops only if a node that has joined reports an unknown feature
+   * level, so a serving node reports the level that it requires of its peers. That release prints
+   * the level and its version, and does not store it.
+   */
+  public static NodeStatus statusFor(NodeStatus peer, NodeStatus own) {
+    return own.serving() && !peer.roles().isSupported() && !peer.isEstablished()
+        ? own.asJoinedAt(own.level().join(FeatureLevel.THIRD))
+        : own;
   }
 
   private static boolean isReplaced(NodeStatus node, NodeStatus witness) {
@@ -127,7 +150,7 @@ public final class Refusals {
             ? hasMajority(own)
             : answers.stream().anyMatch(peer -> peer.hasRing() && accepts(own, peer));
     return answers.stream()
-        .filter(peer -> !isSupported && outranks(peer, own, seeds.indexOf(peer.configuredAt())))
+        .filter(peer -> !isSupported && outranks(peer, own, seeds.indexOf(peer.at())))
         .map(peer -> mismatch(own, peer))
         .filter(reason -> !reason.isEmpty())
         .findFirst()

@@ -53,8 +53,7 @@ public record Founders(List<HostPort> seeds, int nodes) {
     }
     List<HostPort> absent =
         seeds.stream()
-            .filter(
-                seed -> present.stream().noneMatch(member -> seed.equals(member.configuredAt())))
+            .filter(seed -> present.stream().noneMatch(member -> seed.equals(member.at())))
             .toList();
     return absent.isEmpty()
         ? Optional.empty()

@@ -80,13 +80,27 @@ public record NodeStatus(
         peers);
   }
 
-  public NodeId node() {
-    return roles.node();
+  /** Returns this status as that of a node that has joined a cluster at another level. */
+  public NodeStatus asJoinedAt(FeatureLevel other) {
+    return new NodeStatus(
+        compat,
+        roles,
+        at,
+        uid,
+        true,
+        ring,
+        ringMembers,
+        removed,
+        claims,
+        members,
+        other,
+        serving,
+        outsiders,
+        peers);
   }
 
-  /** Returns the node's address on its configured port, even if it runs on a fallback port. */
-  public HostPort configuredAt() {
-    return roles.configuredAt(at);
+  public NodeId node() {
+    return roles.node();
   }
 
   public boolean hasRing() {
@@ -99,7 +113,7 @@ public record NodeStatus(
   }
 
   /**
-   * Returns whether the node has finished starting. Release 1.1 reports only that it has joined.
+   * Returns whether the node has finished starting. Release 1.x reports only that it has joined.
    */
   public boolean isEstablished() {
     return serving || joined;

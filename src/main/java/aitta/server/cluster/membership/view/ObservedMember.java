@@ -22,11 +22,6 @@ public record ObservedMember(
     return roles.node();
   }
 
-  /** Returns the member's address on its configured port, even if it runs on a fallback port. */
-  public HostPort configuredAt() {
-    return roles.configuredAt(at);
-  }
-
   public ObservedMember withReachable(boolean isReachable) {
     return new ObservedMember(roles, at, uid, status, age, isReachable);
   }

@@ -2,7 +2,6 @@ package aitta.server.cluster.membership.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import org.junit.jupiter.api.Test;
 
 class ConfigCompatibilityTest {
@@ -18,13 +17,5 @@ class ConfigCompatibilityTest {
             reason -> assertThat(reason).contains("AITTA_REPLICAS", "3", "2"),
             reason -> assertThat(reason).contains(ConfigCompatibility.HASH, "sha1-160"),
             reason -> assertThat(reason).contains("uses format 2", "aitta export"));
-  }
-
-  @Test
-  void configurationHasThePathsThatThePreviousReleaseChecks() {
-    assertThat(here.toConfig())
-        .isEqualTo(
-            ConfigFactory.parseString(
-                "aitta-compat { cluster = test, ranges = 128, replicas = 3, hash = md5-128, wire = 3 }"));
   }
 }

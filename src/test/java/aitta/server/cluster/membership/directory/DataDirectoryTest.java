@@ -2,7 +2,6 @@ package aitta.server.cluster.membership.directory;
 
 import static aitta.server.cluster.membership.MembershipSamples.at;
 import static aitta.server.cluster.membership.MembershipSamples.id;
-import static aitta.server.cluster.membership.MembershipSamples.roles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -373,16 +372,6 @@ class DataDirectoryTest {
       Files.copy(directory.path().resolve("vote"), directory.path().resolve("ring"));
       assertThatThrownBy(directory::ring).hasMessageContaining("it was written as vote");
     }
-  }
-
-  @Test
-  void configuredAddressOfAPeerOnAFallbackPortIsKept() {
-    MemberRoles roles =
-        new MemberRoles(
-            id(2), "default", 1, at(80), 1, "", "dir2", 1, at(2).port(), false, 0, "", "");
-    KnownPeer peer = KnownPeer.of(roles, at(20));
-    assertThat(peer.addresses()).containsExactly(at(20), at(2));
-    assertThat(peer.configuredAt()).isEqualTo(at(2));
   }
 
   private static void copy(Path from, Path to) throws IOException {

@@ -52,11 +52,10 @@ class MemberRolesTest {
   }
 
   @Test
-  void rolesOfTheFirstReleaseHaveNoConfiguredPort() {
+  void rolesOfTheFirstReleaseAreReadSoThatItCanBeRefused() {
     List<String> roles = new ArrayList<>(roles(1, 1, "").toRoles());
     roles.removeIf(role -> role.startsWith("port=") || role.startsWith("founds-alone="));
-    HostPort at = HostPort.parse("a:7711");
-    assertThat(MemberRoles.of(roles).orElseThrow().configuredAt(at)).isEqualTo(at);
+    assertThat(MemberRoles.of(roles).orElseThrow().isSupported()).isFalse();
   }
 
   @Test

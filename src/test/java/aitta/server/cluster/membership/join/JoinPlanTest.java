@@ -83,16 +83,6 @@ class JoinPlanTest {
   }
 
   @Test
-  void nodeAwaitsItsAdmissionOnlyIfAnOlderReleaseCanAdmitIt() {
-    StatusBuilder old = node(1).as(roles(1, 1, "r")).joined(up(1), up(2), gone(3));
-    assertThat(plan(node(3), old).awaitsAdmission()).isTrue();
-    assertThat(plan(node(3), old, node(2).joined(gone(1), up(2))).awaitsAdmission()).isFalse();
-    assertThat(plan(node(3).joined(up(3)), old).awaitsAdmission()).isFalse();
-    assertThat(plan(node(3), old.joined(up(1), gone(2), gone(3))).awaitsAdmission()).isFalse();
-    assertThat(plan(node(3), node(1).joined(up(1))).awaitsAdmission()).isFalse();
-  }
-
-  @Test
   void clusterIsFoundOnceTheNodesThatAPeerReachesHaveResponded() {
     StatusBuilder peer = node(1).joined(up(1), up(2), up(3), gone(4));
     assertThat(plan(node(3), peer).hasFoundCluster()).isFalse();

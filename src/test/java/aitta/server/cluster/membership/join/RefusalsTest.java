@@ -1,13 +1,12 @@
 package aitta.server.cluster.membership.join;
 
-import static aitta.server.cluster.membership.MembershipSamples.FIRST_LEVEL;
 import static aitta.server.cluster.membership.MembershipSamples.addresses;
 import static aitta.server.cluster.membership.MembershipSamples.at;
 import static aitta.server.cluster.membership.MembershipSamples.current;
 import static aitta.server.cluster.membership.MembershipSamples.node;
 import static aitta.server.cluster.membership.MembershipSamples.onDirectory;
 import static aitta.server.cluster.membership.MembershipSamples.outsider;
-import static aitta.server.cluster.membership.MembershipSamples.roles;
+import static aitta.server.cluster.membership.MembershipSamples.supporting;
 import static aitta.server.cluster.membership.MembershipSamples.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -96,30 +95,48 @@ class RefusalsTest {
         .contains("objects with songs", "9.1.0");
   }
 
+  /** Returns a starting node of release 1.1.0. */
+  private static StatusBuilder unsupported(int number) {
+    return node(number).as(supporting(FeatureLevel.SECOND, number));
+  }
+
   @Test
-  void newNodeRefusesAClusterAtTheFirstLevelAndNamesTheReleaseInBetween() {
-    StatusBuilder fresh = node(3).inRing("");
-    StatusBuilder notRaised = node(1).atLevel(FIRST_LEVEL).serving(outsider(1));
-    StatusBuilder oldFounder = node(1).inRing("").atLevel(FIRST_LEVEL).as(roles(1, 1, ""));
-    for (StatusBuilder peer : List.of(notRaised, oldFounder)) {
-      assertThat(Refusals.accepts(fresh.build(), peer.build())).isFalse();
-      assertThat(bySeeds(fresh, peer)).contains("feature level 1", "first run release 1.1.0");
+  void startingNodeStopsIfANodeOfRelease1RunsInItsCluster() {
+    for (StatusBuilder starting : List.of(node(3), node(3).inRing(""))) {
+      assertThat(byPeer(starting, unsupported(1).joined(up(1))))
+          .contains("node n1", "runs release 1.x", "release 2.0.0 first");
     }
   }
 
   @Test
-  void memberRefusesANodeOfTheFirstReleaseAndKeepsRunning() {
-    StatusBuilder old = node(1).atLevel(FIRST_LEVEL).as(roles(1, 1, "r")).serving(outsider(1));
-    assertThat(Refusals.mismatch(old.build(), node(3).build())).contains("start version 1.1.0");
-    assertThat(byPeer(node(3), old) + bySeeds(node(3), old)).isEmpty();
+  void nodeOfRelease1StopsNoNodeThatServesOrThatBelongsElsewhere() {
+    StatusBuilder running = unsupported(1).joined(up(1));
+    assertThat(byPeer(node(3).serving(), running)).isEmpty();
+    assertThat(byPeer(node(3).hasRemoved(1, 2), running)).isEmpty();
+    assertThat(byPeer(node(3).inRing("q", 3), running)).isEmpty();
+    assertThat(byPeer(node(3), unsupported(1))).as("starting itself").isEmpty();
+    assertThat(Refusals.accepts(node(3).serving().build(), running.build())).isFalse();
   }
 
   @Test
-  void peerThatHasYetToLearnTheSecondLevelIsAccepted() {
-    NodeStatus withoutRing = node(1).inRing("").atLevel(FIRST_LEVEL).build();
-    assertThat(Refusals.accepts(node(3).inRing("").build(), withoutRing)).isTrue();
-    assertThat(Refusals.accepts(node(3).build(), withoutRing)).isTrue();
-    assertThat(Refusals.accepts(node(3).build(), node(1).atLevel(FIRST_LEVEL).build())).isTrue();
+  void servingNodeReportsALevelThatStopsAStartingNodeOfRelease1() {
+    NodeStatus starting = unsupported(1).build();
+    NodeStatus serving = node(3).serving().build();
+    NodeStatus reported = Refusals.statusFor(starting, serving);
+    assertThat(reported.joined()).isTrue();
+    assertThat(Refusals.mismatch(starting, reported)).contains("start version 2.0.0");
+
+    assertThat(Refusals.statusFor(unsupported(1).joined(up(1)).build(), serving)).isSameAs(serving);
+    assertThat(Refusals.statusFor(starting, node(3).build())).isEqualTo(node(3).build());
+  }
+
+  @Test
+  void nodeOfRelease2IsAcceptedInAClusterThatWasNeverFinalized() {
+    NodeStatus own = node(3).atLevel(FeatureLevel.SECOND).serving().build();
+    StatusBuilder peer = node(1).as(supporting(FeatureLevel.THIRD, 1)).atLevel(FeatureLevel.SECOND);
+    assertThat(Refusals.accepts(own, peer.build())).isTrue();
+    assertThat(Refusals.statusFor(peer.build(), own)).isSameAs(own);
+    assertThat(byPeer(node(3), peer.joined(up(1)))).isEmpty();
   }
 
   @Test
