@@ -16,7 +16,6 @@ import aitta.multijvm.workload.InsertWorkload;
 import aitta.testing.Packaged;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,13 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("external")
 class UpgradeIT {
 
+  private static final String PREVIOUS_RELEASE = "2.1.0";
   private static final String FINALIZE = "/v1/cluster/finalize-upgrade";
 
   @TempDir Path folder;
 
   @Test
   void rollingUpgradeAndDowngradeUnderLoadLoseNoWrites() throws Exception {
-    Path older = release("2.0.0").resolve("aitta");
+    Path older = release(PREVIOUS_RELEASE).resolve("aitta");
     select(older);
     try (TestCluster cluster = TestCluster.of("upgrade", 3).program(program()).start()) {
       cluster.awaitHealthy();
@@ -78,52 +78,49 @@ class UpgradeIT {
     return TestCluster.self(node).required("commit").asText();
   }
 
+  /**
+   * If this release adds no feature level, finalizing changes nothing, and a rollback stays
+   * possible.
+   */
   @Test
   @Tag("endurance")
-  void releaseWithALowerFeatureLevelCanReturnUntilTheUpgradeIsFinalized() throws Exception {
+  void previousReleaseCanReturnUntilTheFeatureLevelRises() throws Exception {
     Path newer = Packaged.LAUNCHER;
-    Path older = release("1.1.0").resolve("aitta.jar");
+    Path older = release(PREVIOUS_RELEASE).resolve("aitta");
     select(older);
-    try (TestCluster cluster =
-        TestCluster.of("finalized-upgrade", 3)
-            .program(program())
-            .withoutTestLimits() // The older version does not know all of these settings.
-            .config("aitta.request.timeout = 30s")
-            .start()) {
+    try (TestCluster cluster = TestCluster.of("finalized-upgrade", 3).program(program()).start()) {
       cluster.awaitHealthy();
-      for (TestNode node : cluster.nodes()) { // Release 1.1.0 creates a cluster at level 1.
-        Path level = node.dataDir().resolve("level");
-        await().until(() -> Files.readString(level, StandardCharsets.ISO_8859_1).contains("1.1.0"));
-      }
       TestNode first = cluster.node(0);
-      TestNode moved = cluster.node(1);
-      moveToFallbackPort(cluster, moved, cluster.node(2));
+      TestNode second = cluster.node(1);
+      int olderLevel = upgradeOf(first).required("level").asInt();
+      boolean addsLevel = olderLevel < FeatureLevel.NEWEST.number();
       String strong = first.client().createStrongBucket("strong");
       try (InsertWorkload load = new InsertWorkload(cluster.nodes(), "", "eventual", strong)) {
         load.awaitMore();
-        restart(cluster, first, newer, load);
-        restart(cluster, cluster.node(2), newer, load);
-        restart(cluster, moved, newer, load);
-        assertThat(addressOf(moved)).endsWith(moved.peerAddress());
-        awaitUpgrade(first, 2);
+        for (TestNode node : cluster.nodes()) {
+          restart(cluster, node, newer, load);
+        }
+        awaitUpgrade(first, olderLevel);
 
-        // A rollback is possible although all nodes have run the new release.
-        restart(cluster, first, older, load);
-        awaitUpgrade(moved, 2, "n1");
-        moved.client().post(FINALIZE, "").expectProblem(409, "membership-conflict");
-        restart(cluster, first, newer, load);
-        awaitUpgrade(moved, 2);
+        if (addsLevel) {
+          restart(cluster, first, older, load);
+          awaitUpgrade(second, olderLevel, "n1");
+          second.client().post(FINALIZE, "").expectProblem(409, "membership-conflict");
+          restart(cluster, first, newer, load);
+          awaitUpgrade(second, olderLevel);
+        }
 
-        moved.run("finalize");
+        second.run("finalize");
         cluster.nodes().forEach(node -> awaitUpgrade(node, FeatureLevel.NEWEST.number()));
-        assertThat(moved.dataDir().resolve("audit.log")).content().contains(FINALIZE);
-        assertThat(first.term()).isZero();
-        select(older);
-        first.start();
-        assertThat(first.awaitExit()).isNotZero();
-        assertThat(first.logSinceStart()).contains("start version " + FeatureLevel.NEWEST.build());
-        select(newer);
-        first.startAndAwaitReady();
+        assertThat(second.dataDir().resolve("audit.log")).content().contains(FINALIZE);
+        if (addsLevel) {
+          expectRefusal(first, older);
+          select(newer);
+          first.startAndAwaitReady();
+        } else {
+          restart(cluster, first, older, load);
+          select(newer);
+        }
 
         TestNode added = cluster.addNode("n4");
         added.startAndAwaitReady();
@@ -136,25 +133,23 @@ class UpgradeIT {
     }
   }
 
-  /** A node of release 1.1.0 takes another peer port if it restarts while a peer is dead. */
-  private static void moveToFallbackPort(TestCluster cluster, TestNode node, TestNode peer) {
-    peer.kill();
-    node.kill();
-    node.startAndAwaitReady();
-    peer.startAndAwaitReady();
-    cluster.awaitHealthy();
-    assertThat(addressOf(node)).doesNotEndWith(node.peerAddress());
+  private void expectRefusal(TestNode node, Path older) throws IOException {
+    assertThat(node.term()).isZero();
+    select(older);
+    node.start();
+    assertThat(node.awaitExit()).isNotZero();
+    assertThat(node.logSinceStart()).contains("start version " + FeatureLevel.NEWEST.build());
   }
 
-  private static String addressOf(TestNode node) {
-    return TestCluster.self(node).required("address").asText();
+  private static JsonNode upgradeOf(TestNode node) {
+    return node.client().get("/v1/cluster").json().path("upgrade");
   }
 
   private static void awaitUpgrade(TestNode node, int level, String... behind) {
     JsonNode expected =
         Json.MAPPER.valueToTree(
             new ClusterReport.Upgrade(level, FeatureLevel.NEWEST.number(), List.of(behind)));
-    await().until(() -> node.client().get("/v1/cluster").json().path("upgrade"), expected::equals);
+    await().until(() -> upgradeOf(node), expected::equals);
   }
 
   private void restart(TestCluster cluster, TestNode node, Path with, InsertWorkload load)
