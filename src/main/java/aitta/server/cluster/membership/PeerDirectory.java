@@ -123,7 +123,8 @@ final class PeerDirectory {
   }
 
   private Peer present(ObservedMember member) {
-    boolean hasPath = member.reachable() || relayed.contains(member.node());
+    boolean hasPath =
+        member.reachable() || relayed.contains(member.node()) && member.roles().isSupported();
     return new Peer(
         member.node(),
         Addresses.toPekko(member.at()),

@@ -15,14 +15,15 @@ import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.membership.view.ObservedMember;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class MemberWatchTest {
   private static final Ring RING = Ring.create("r", List.of(new RingMember(id(1), "z", 1)), 16, 1);
   private final FakeGossip gossip = new FakeGossip();
-  private final MemberWatch watch =
-      new MemberWatch(gossip, new LocalNode(current(1, 1), MembershipSamples.COMPAT, at(1), 1));
+  private final LocalNode self = new LocalNode(current(1, 1), MembershipSamples.COMPAT, at(1), 1);
+  private final MemberWatch watch = new MemberWatch(gossip, self);
 
   private static ObservedMember up(int number) {
     return new ObservedMember(current(number, 1), at(number), number, MemberStage.UP, number, true);
@@ -60,13 +61,18 @@ class MemberWatchTest {
   }
 
   @Test
-  void memberOfRelease1IsUnreachable() {
+  void memberOfRelease1IsUnreachableEvenThroughARelay() {
     ObservedMember old =
         new ObservedMember(supporting(FeatureLevel.SECOND, 2), at(2), 2, MemberStage.UP, 2, true);
     gossip.members = List.of(up(1), old);
     watch.refresh(List.of());
     assertThat(watch.directory().present()).containsExactly(up(1));
     assertThat(watch.deadMembers(RING)).isEmpty();
+
+    PeerDirectory peers = new PeerDirectory(id(1), List.of());
+    peers.setRelayed(Set.of(id(2)));
+    assertThat(peers.view(self, watch.directory(), Optional.empty(), List.of()).isReachable(id(2)))
+        .isFalse();
   }
 
   @Test
