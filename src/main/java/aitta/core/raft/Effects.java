@@ -66,17 +66,24 @@ public record Effects(
    * The caller must store a snapshot from {@code leader}, report {@link
    * Fact.Signal#SNAPSHOT_RECEIVED}, replace its state machine, and report {@link
    * Fact.SnapshotInstalled}.
+   *
+   * @param leader the leader or, after an accepted loss, the future owner with the newest data
    */
   public record FetchSnapshot(NodeId leader) implements Notification {}
 
   /**
    * An operator has accepted a loss, and no intact log has the newest surviving entry. The caller
-   * must apply the later entries of all replicas to its state machine, and then report {@link
+   * must apply the later entries of the survivors to its state machine, and then report {@link
    * Fact.SnapshotInstalled}.
    *
    * @param at the position of the result; the caller may raise the index
+   * @param survivors the nodes that may hold entries, including this one
    */
-  public record RebuildTable(Position at) implements Notification {}
+  public record RebuildTable(Position at, List<NodeId> survivors) implements Notification {
+    public RebuildTable {
+      survivors = List.copyOf(survivors);
+    }
+  }
 
   /**
    * The range has moved to other owners, which no longer need this replica. The caller may delete

@@ -81,6 +81,7 @@ public final class RaftProtocol {
   private Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
   // The epoch in which an operator accepted data loss, or 0 if that has not happened since startup.
   private int lossAcceptedIn;
+  private boolean isCopyingSurvivor; // see copySurvivor
   private boolean isOnCopiedDisk;
   private Position detached = Position.START;
   private long wakeAt = Long.MIN_VALUE / 2; // the first tick is due immediately
@@ -336,6 +337,9 @@ public final class RaftProtocol {
       read(read.number());
     } else if (fact instanceof Fact.SnapshotInstalled copied) {
       SnapshotTransfer.end(this, copied.at());
+      if (isCopyingSurvivor && isLossAccepted() && !canLead()) {
+        Recovering.lossAccepted(this);
+      }
     } else if (fact instanceof Fact.CommitLearned learned) {
       if (isWhole() && entries.has(learned.at())) {
         commitUpTo(learned.at().index());
@@ -543,6 +547,7 @@ public final class RaftProtocol {
     }
     role = next;
     trials = leader().isPresent() ? 0 : trials;
+    isCopyingSurvivor &= leader().isEmpty();
   }
 
   void beginTerm(long term, @Nullable NodeId vote) {
@@ -639,6 +644,7 @@ public final class RaftProtocol {
   /** Restarts recovery, because an operator has accepted data loss in the current epoch. */
   void acceptLoss() {
     lossAcceptedIn = members.epoch();
+    isCopyingSurvivor = false;
     become(Recovering.begin(this, true));
   }
 
@@ -651,6 +657,15 @@ public final class RaftProtocol {
         recovered);
     state = recovered;
     become(Follower.WITHOUT_LEADER);
+  }
+
+  /**
+   * Fetches a snapshot from a future owner after an accepted loss. The acceptance still applies
+   * once the snapshot is installed, unless a leader has appeared meanwhile.
+   */
+  void copySurvivor(NodeId survivor) {
+    isCopyingSurvivor = true;
+    notifyShell(new Effects.FetchSnapshot(survivor));
   }
 
   /** Stops applying entries until the shell has carried out {@link Effects.RebuildTable}. */
@@ -861,9 +876,13 @@ public final class RaftProtocol {
     return members.all().stream().filter(owner -> !owner.equals(self));
   }
 
-  /** Returns the voters and learners, whose reachability the caller must report. */
+  /**
+   * Returns the voters, followed by the future owners and the learners. The caller must report
+   * their reachability.
+   */
   public Set<NodeId> peers() {
     Set<NodeId> peers = members.all();
+    members.futureOwners().stream().sorted().forEach(peers::add);
     peers.addAll(learners());
     return peers;
   }

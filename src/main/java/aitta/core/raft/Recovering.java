@@ -7,6 +7,7 @@ import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Message.RecoveryRequest;
 import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.Signal;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The role of a replica that has just started. The replica asks its peers whether it has lost a
@@ -132,13 +134,18 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     RecoveryRequest recall = recoveryRequest(raft);
     Set<NodeId> intactPeers = intactPeers();
     raft.become(new Recovering(id, responses, rounds + 1, isAccepted));
-    raft.others()
+    asked(raft)
         .filter(peer -> !intactPeers.contains(peer) && !raft.isUnreachable(peer))
         .forEach(
             peer -> {
               raft.send(peer, recall);
               raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
             });
+  }
+
+  /** Future owners have promised nothing, so they matter only as survivors of an accepted loss. */
+  private Stream<NodeId> asked(RaftProtocol raft) {
+    return isAccepted ? raft.peers().stream().filter(raft::isOther) : raft.others();
   }
 
   @Override
@@ -165,7 +172,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
                     .allMatch(peer -> responses.containsKey(peer) || raft.isUnreachable(peer));
     if (isAccepted) {
       // No timeout applies, because a slow peer may hold the only copy of the newest entries.
-      if (raft.others().allMatch(peer -> responses.containsKey(peer) || raft.isUnreachable(peer))) {
+      if (asked(raft).allMatch(peer -> responses.containsKey(peer) || raft.isUnreachable(peer))) {
         accept(raft);
       }
     } else if (raft.others().findAny().isEmpty()) {
@@ -256,7 +263,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    */
   private void resume(RaftProtocol raft) {
     HardState now = raft.state();
-    Position log = heldBy(raft, best(raft, Holdings::log)).log();
+    Position log = heldBy(raft, best(raft, raft.members().all(), Holdings::log)).log();
     Position floor = log.compareTo(raft.newest()) > 0 ? log : now.floor();
     end(raft, now.recovered(now.term(), now.vote(), floor, now.table()));
   }
@@ -287,11 +294,20 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    * Completes recovery after an operator has accepted data loss. This replica will vote only for a
    * log that reaches the newest surviving entry. If no intact log does, the replica with the newest
    * state machine rebuilds it from the entries of all replicas, and is then elected.
+   *
+   * <p>A future owner cannot be elected. If its state machine is the newest, the best voter first
+   * copies it, and then repeats the recovery to gather the entries that were not applied yet.
    */
   private void accept(RaftProtocol raft) {
-    Position newest = heldBy(raft, best(raft, Holdings::entry)).entry();
-    boolean isElectable = heldBy(raft, best(raft, Holdings::log)).log().equals(newest);
-    NodeId source = best(raft, isElectable ? Holdings::log : Holdings::table);
+    Set<NodeId> voters = raft.members().all();
+    List<NodeId> survivors =
+        raft.peers().stream()
+            .filter(node -> voters.contains(node) || canServeSnapshot(node))
+            .toList();
+    Position newest = heldBy(raft, best(raft, survivors, Holdings::entry)).entry();
+    boolean isElectable = heldBy(raft, best(raft, voters, Holdings::log)).log().equals(newest);
+    NodeId newestTable = best(raft, survivors, Holdings::table);
+    NodeId source = best(raft, voters, isElectable ? Holdings::log : Holdings::table);
     long term = Math.max(newestTerm(raft), newest.term()) + (1L << TERM_BITS);
     end(raft, raft.state().recovered(term, raft.self(), newest, raft.state().table()));
     // The operator's command affects only owners that are blocked themselves.
@@ -300,27 +316,39 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     }
     if (isElectable) {
       awaitSnapshotIfEmpty(raft);
+    } else if (source.equals(raft.self()) && !voters.contains(newestTable)) {
+      awaitSnapshotIfEmpty(raft);
+      raft.copySurvivor(newestTable);
     } else if (source.equals(raft.self())) {
       raft.awaitRebuild();
       // No log has this term, which precedes the loss. If a partition makes two owners rebuild
       // their tables, the one that follows the other sees a conflict and fetches a snapshot.
-      long unused =
-          (term >> TERM_BITS << TERM_BITS) - 1 - List.copyOf(raft.members().all()).indexOf(source);
+      long unused = (term >> TERM_BITS << TERM_BITS) - 1 - survivors.indexOf(source);
       raft.notifyShell(
-          new Effects.RebuildTable(new Position(raft.epoch(), unused, newest.index())));
+          new Effects.RebuildTable(new Position(raft.epoch(), unused, newest.index()), survivors));
     }
   }
 
-  /** Returns the first of the responding voters with the highest rank. */
-  private NodeId best(RaftProtocol raft, Function<Holdings, Position> rank) {
-    return raft.members().all().stream()
-        .filter(voter -> voter.equals(raft.self()) || responses.containsKey(voter))
+  /** Returns whether a peer has reported a complete state machine and an intact log. */
+  private boolean canServeSnapshot(NodeId peer) {
+    PeerReport report = responses.get(peer);
+    return report != null
+        && report.body().loss() == Loss.NONE
+        && report.body().newest().index() > 0
+        && report.body().newest().equals(report.body().has().log());
+  }
+
+  /** Returns the first of the responding nodes with the highest rank. */
+  private NodeId best(
+      RaftProtocol raft, Collection<NodeId> nodes, Function<Holdings, Position> rank) {
+    return nodes.stream()
+        .filter(node -> node.equals(raft.self()) || responses.containsKey(node))
         .reduce(BinaryOperator.maxBy(Comparator.comparing(one -> rank.apply(heldBy(raft, one)))))
         .orElseThrow();
   }
 
-  private Holdings heldBy(RaftProtocol raft, NodeId voter) {
-    PeerReport report = responses.get(voter);
+  private Holdings heldBy(RaftProtocol raft, NodeId node) {
+    PeerReport report = responses.get(node);
     return report == null ? held(raft) : report.body().has();
   }
 

@@ -148,6 +148,42 @@ class RecoveringTest {
     assertThat(raft.hasIntactStateMachine()).isTrue();
   }
 
+  @Test
+  void soleOwnerCopiesItsFutureOwnerAfterAnAcceptedLoss() {
+    RaftProtocol raft = wipedSoleOwnerThatAsks(B, C);
+    raft.on(new Fact.PeerGone(C), 0);
+    assertThat(raft.isBlockedByDataLoss()).as("A waits for B").isTrue();
+
+    Effects effects =
+        receive(raft, B, new RecoveryResponse(7, at(6), Holdings.of(at(6)), false, Loss.NONE));
+    assertThat(effects.notifications()).containsExactly(new Effects.FetchSnapshot(B));
+    assertThat(raft.hasIntactStateMachine()).isFalse();
+
+    raft.on(new Fact.SnapshotInstalled(at(6)), 0);
+    assertThat(raft.hasIntactStateMachine()).isTrue();
+  }
+
+  @Test
+  void repeatedAcceptanceGivesUpAFutureOwnerThatFailsDuringTheCopy() {
+    RaftProtocol raft = wipedSoleOwnerThatAsks(B);
+    receive(raft, B, new RecoveryResponse(7, at(6), Holdings.of(at(6)), false, Loss.NONE));
+    assertThat(raft.on(new Fact.PeerGone(B), 0).notifications()).isEmpty();
+    assertThat(raft.isBlockedByDataLoss()).isTrue();
+
+    assertThat(raft.on(Fact.Signal.LOSS_ACCEPTED, 0).notifications())
+        .singleElement()
+        .isInstanceOf(Effects.RebuildTable.class);
+  }
+
+  /** B would refuse every request for a snapshot, so A would never resume. */
+  @Test
+  void acceptedLossIgnoresAFutureOwnerWithAnIncompleteTable() {
+    RaftProtocol raft = wipedSoleOwnerThatAsks(B);
+    Holdings has = new Holdings(Position.START, at(6), at(6));
+    receive(raft, B, new RecoveryResponse(7, at(6), has, false, Loss.NONE));
+    assertThat(raft.hasIntactStateMachine()).isTrue();
+  }
+
   /** A, B and C survive of seven owners. Only C has entries, and it responds slowly. */
   @Test
   void survivorOfAForcedRemovalWaitsForAnOperatorAndThenForEveryReachableOwner() {
@@ -262,6 +298,15 @@ class RecoveringTest {
     RaftProtocol raft =
         LoadsAll.start(A, new Members(2, List.of(owners), List.of()), saved, () -> 7);
     raft.on(Fact.Signal.TICK, 0);
+    return raft;
+  }
+
+  private static RaftProtocol wipedSoleOwnerThatAsks(NodeId... futureOwners) {
+    Members members = new Members(2, List.of(A), List.of()).movingTo(List.of(futureOwners));
+    PersistentState saved = PersistentState.of(HardState.fresh()).lost(Loss.SUSPECTED);
+    RaftProtocol raft = LoadsAll.start(A, members, saved, () -> 7);
+    raft.on(Fact.Signal.TICK, 0);
+    raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
     return raft;
   }
 

@@ -156,13 +156,13 @@ final class ActiveRaftReplica {
   void begin(HardState stored) {
     snapshotReceiver.recover(stored, state.at());
     step(Fact.Signal.TICK);
-    reportUnreachableVoters();
+    reportUnreachablePeers();
   }
 
-  private void reportUnreachableVoters() {
-    for (NodeId owner : setup.members().apply(range).all()) {
-      if (!reachable.contains(owner)) {
-        step(new Fact.PeerGone(owner));
+  private void reportUnreachablePeers() {
+    for (NodeId peer : raft.peers()) {
+      if (!reachable.contains(peer)) {
+        step(new Fact.PeerGone(peer));
       }
     }
   }
@@ -226,7 +226,7 @@ final class ActiveRaftReplica {
   /** An acceptance must not interrupt a rebuild or the installation of a snapshot. */
   private void acceptLoss(Fact acceptance) {
     if (!rebuild.isRunning() && snapshotReceiver.part() == null) {
-      reportUnreachableVoters(); // The replica will wait for all other voters.
+      reportUnreachablePeers(); // The replica will wait for all other peers.
       step(acceptance);
       if (raft.leader().isEmpty()) {
         snapshotReceiver.end(); // The table must not change while it is being ranked.
@@ -410,7 +410,7 @@ final class ActiveRaftReplica {
       events.discardObjects(false);
       snapshotReceiver.end();
       events.applyCommitted();
-      rebuild.begin(wanted.at(), raft.members().all());
+      rebuild.begin(wanted.at(), wanted.survivors());
       onTimeout(Timeout.GATHER_ENTRIES);
     } else if (notification instanceof Effects.FetchSnapshot fetch) {
       rebuild.close();

@@ -14,7 +14,7 @@ import aitta.server.strong.table.SnapshotChunk;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.Set;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -60,11 +60,11 @@ final class TableRebuild {
     detached = Position.START;
   }
 
-  void begin(Position at, Set<NodeId> voters) {
+  void begin(Position at, List<NodeId> survivors) {
     close();
     target = at;
     detached = at;
-    for (NodeId node : voters) {
+    for (NodeId node : survivors) {
       if (!node.equals(setup.self())) {
         sources.add(new Source(node, LogRepair.ENTRIES));
         sources.add(new Source(node, LogRepair.DETACHED));
