@@ -10,6 +10,7 @@ import aitta.cluster.TestCluster;
 import aitta.cluster.TestNode;
 import aitta.multijvm.ConsoleBrowser.Viewport;
 import aitta.server.frontend.redis.RespClient;
+import com.microsoft.playwright.ElementHandle;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
@@ -522,9 +523,12 @@ class WebConsoleIT {
     browser.check(page, "stale");
     page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Data")).click();
     awaitText("This node is not responding.");
+    // There are two such buttons: one for buckets and one for conflicts. Once the browser is
+    // online,
+    // the page's periodic refresh can remove them at any moment.
+    ElementHandle retry = button("Try again").first().elementHandle();
     page.context().setOffline(false);
-    // There are two such buttons: one for buckets and one for conflicts.
-    button("Try again").first().click();
+    retry.evaluate("button => button.click()");
     assertThat(page.locator("#stale")).isHidden();
   }
 }
