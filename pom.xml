@@ -80,7 +80,10 @@
     <!-- The seconds that a test JVM has for stopping its shared clusters after the last test. -->
     <surefire.exitTimeout>300</surefire.exitTimeout>
     <failsafe.exitTimeout>300</failsafe.exitTimeout>
-    <!-- Tests run in two JVMs, because many of them mostly wait and none share files or ports. FreeTestPorts supports four. -->
+    <!--
+      Tests run in two JVMs, because many of them mostly wait and none share files or ports. Use two to four: FreeTestPorts has
+      four blocks of ports, and a single JVM would run several classes at once, which then share System.out.
+    -->
     <forkCount>2</forkCount>
     <!-- This order starts with the longest class, WholeClusterIT. -->
     <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
