@@ -150,7 +150,9 @@ public final class EngineWiring {
             new CoordinatorStatistics(),
             setup.limits().accounts()),
         new LeaderCache(
-            shared.owners().ranges(), Objects.requireNonNull(logs).states()::confirmation));
+            shared.owners().ranges(),
+            instrumentation.random(RandomUse.DEDUP_IDS, ofThread).nextLong(),
+            Objects.requireNonNull(logs).states()::confirmation));
   }
 
   /**

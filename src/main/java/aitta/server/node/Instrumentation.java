@@ -36,6 +36,7 @@ public interface Instrumentation {
     ROUTING,
     RAFT,
     RAFT_FEEDS,
+    DEDUP_IDS,
     TOMBSTONES,
     HANDOFF,
     REBALANCING

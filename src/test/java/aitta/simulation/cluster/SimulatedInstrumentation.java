@@ -58,6 +58,8 @@ final class SimulatedInstrumentation extends Unsupervised {
     long ofNode = 31 * cluster.seed() + node.id.hashCode();
     generators.put(RandomUse.RAFT, new SplittableRandom(ofNode + storage.disk.disk().start));
     generators.put(RandomUse.RAFT_FEEDS, random.split());
+    generators.put(
+        RandomUse.DEDUP_IDS, new SplittableRandom(31 * ofNode + cluster.timeline().now()));
     slowRequests = new SlowRequests(ofNode + cluster.timeline().now());
   }
 

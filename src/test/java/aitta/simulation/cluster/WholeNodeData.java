@@ -137,7 +137,10 @@ public final class WholeNodeData implements Part {
                 new Unsupervised(parent) {
                   @Override
                   public RandomGenerator random(RandomUse use, RandomGenerator usual) {
-                    return random.split();
+                    // A further split would change all recorded runs.
+                    return use == RandomUse.DEDUP_IDS
+                        ? new SplittableRandom(31L * node.id.hashCode() + run.timeline().now())
+                        : random.split();
                   }
 
                   @Override

@@ -4,7 +4,6 @@ import aitta.core.model.NodeId;
 import aitta.core.raft.Confirmation;
 import aitta.core.request.Request.DedupId;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntFunction;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderCache {
   private final AtomicReferenceArray<NodeId> leaders;
   private final IntFunction<@Nullable Confirmation> confirmations;
-  private final long node = ThreadLocalRandom.current().nextLong();
+  private final long node;
   private final AtomicInteger slotCount = new AtomicInteger();
   private final ConcurrentLinkedDeque<DedupId> free =
       new ConcurrentLinkedDeque<>(); // most recently used first
@@ -25,11 +24,13 @@ public final class LeaderCache {
   /**
    * Creates an empty cache.
    *
+   * @param node a random number that distinguishes the ids of this process from all others
    * @param confirmations returns the confirmation that this node's replica of a range gives its
    *     leader now, or null
    */
-  public LeaderCache(int ranges, IntFunction<@Nullable Confirmation> confirmations) {
+  public LeaderCache(int ranges, long node, IntFunction<@Nullable Confirmation> confirmations) {
     this.leaders = new AtomicReferenceArray<>(ranges);
+    this.node = node;
     this.confirmations = confirmations;
   }
 

@@ -173,7 +173,7 @@ final class FakeReplicas implements AutoCloseable {
               () -> hasSpaceForOptionalHints,
               new CoordinatorStatistics(),
               accounts);
-      leaders = new LeaderCache(1, range -> null);
+      leaders = new LeaderCache(1, 7, range -> null);
       forwardedSlots = new Semaphore(maxForwarded);
       RequestActor.Setup setup =
           new RequestActor.Setup(peers, clock, forwardedSlots, window, bucket -> isOpen);

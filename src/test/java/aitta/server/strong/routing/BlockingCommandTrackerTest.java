@@ -45,7 +45,7 @@ class BlockingCommandTrackerTest {
           (from, peerRequest, deadline, reply) -> {},
           (to, envelope) -> true,
           DirectRef::of);
-  private final LeaderCache leaders = new LeaderCache(1, range -> null);
+  private final LeaderCache leaders = new LeaderCache(1, 7, range -> null);
   private final Queue<RequestActor.Command> attempts = new ConcurrentLinkedQueue<>();
   private final ActorRef<RequestActor.Command> router =
       kit.spawn(
