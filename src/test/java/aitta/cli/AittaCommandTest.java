@@ -16,11 +16,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
+@Isolated // Picocli returns to System.out if another class replaces that stream meanwhile.
 class AittaCommandTest {
   @TempDir Path folder;
   private final StringWriter out = new StringWriter();

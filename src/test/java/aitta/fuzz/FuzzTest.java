@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * The base class of the tests that feed arbitrary bytes to a parser. An input must be accepted or
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * fuzz} then starts Jazzer in a JVM of its own, because Jazzer instruments the classes that it
  * loads and searches only one target per JVM.
  */
+@Isolated // An error that any thread of the JVM logs is a finding.
 public abstract class FuzzTest {
   private static final Path FINDINGS = Path.of("src/test/resources/aitta/fuzz");
   private static final String SANITIZERS = "com.code_intelligence.jazzer.sanitizers.";
