@@ -232,7 +232,12 @@ public final class ClientConnection {
 
   /** Returns whether the client waits for the node, which may be running a write for it. */
   synchronized boolean isBeingServed() {
-    return phase == Phase.BUSY && (upload.isDone() || !isReading);
+    return phase == Phase.BUSY && !isAwaitingBody();
+  }
+
+  /** Returns whether the node waits for the rest of a request's body. */
+  synchronized boolean isAwaitingBody() {
+    return !upload.isDone() && isReading;
   }
 
   /**

@@ -33,6 +33,12 @@ final class OpenConnections {
   static final Duration GRACE = Duration.ofSeconds(2);
 
   /**
+   * The same for an unfinished upload, which has had no effect and whose tenant is known. A client
+   * can start any number of those at no cost, so they get only the time that a prompt body needs.
+   */
+  static final Duration UPLOAD_GRACE = Duration.ofMillis(100);
+
+  /**
    * Dismissed connections may exceed the limit by one in this many, up to the length of the accept
    * queue. If they left one at a time, each client in the accept queue could wait for a whole
    * {@link #GRACE}.
@@ -104,10 +110,15 @@ final class OpenConnections {
         leaving.remove(client);
         add(client);
       } else if (client.idleNanos(seenUntil) >= LEAST_IDLE.toNanos()
-          || (room() <= 0 && waited >= GRACE.toNanos() && !client.isBeingServed())) {
+          || (room() <= 0 && hasUsedItsGrace(client, waited))) {
         client.closeIfDismissed();
       }
     }
+  }
+
+  private static boolean hasUsedItsGrace(ClientConnection client, long waitedNanos) {
+    Duration grace = client.isAwaitingBody() ? UPLOAD_GRACE : GRACE;
+    return waitedNanos >= grace.toNanos() && !client.isBeingServed();
   }
 
   /** Behind a proxy, tenants change with most requests, so they are read only when needed. */

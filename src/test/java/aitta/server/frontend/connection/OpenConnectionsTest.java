@@ -110,6 +110,21 @@ class OpenConnectionsTest {
   }
 
   @Test
+  void stalledUploadMakesRoomSoonerThanAConnectionWhoseResponseMayBeOnItsWay() {
+    fillWithBusy(GREEDY);
+    all.get(31).expect(new CompletableFuture<>());
+    all.forEach(client -> client.setReading(true));
+    accept(QUIET);
+    accept(QUIET);
+    all.get(30).answered();
+    assertThat(closed()).isEmpty();
+
+    pass(OpenConnections.UPLOAD_GRACE);
+    assertThat(dismissed()).containsExactly(30, 31);
+    assertThat(closed()).containsExactly(31);
+  }
+
+  @Test
   void proxyConnectionIsSparedOnceItCarriesARequestOfAnotherTenant() {
     fillWithBusy(GREEDY);
     accept(QUIET);
