@@ -44,8 +44,11 @@ public final class Scheduler<R> {
    */
   public static final int MIN_SEATS = 64;
 
-  /** Storing this many bytes costs about as much CPU time as a small request. */
-  public static final int BYTES_PER_SEAT = 16 << 10;
+  /**
+   * Storing this many bytes costs about as much CPU time as a small request: a megabyte takes 25
+   * ms, and a small write 0.3 ms.
+   */
+  public static final int BYTES_PER_SEAT = 12 << 10;
 
   /**
    * The factor by which a tick raises or lowers the limit, which can thus double in a quarter of a
@@ -168,6 +171,16 @@ public final class Scheduler<R> {
   }
 
   /**
+   * Returns how long a request may wait. A refusal has no effect, whereas a request that runs out
+   * of time has an unknown outcome. A small request therefore keeps a quarter of its timeout to
+   * complete, and a large one up to half.
+   */
+  public static long maxWaitNanos(long timeoutNanos, long bytes) {
+    long quarter = timeoutNanos / 4;
+    return 3 * quarter - quarter / MIN_SEATS * Math.min(bytes / BYTES_PER_SEAT, MIN_SEATS);
+  }
+
+  /**
    * Adds a request to the queue of its tenant. The caller's connections must bound their number.
    *
    * @param bytes the size of the request, as far as it is known
@@ -287,11 +300,13 @@ public final class Scheduler<R> {
    */
   public List<Ticket<R>> tick(long nowNanos, boolean isSaturated, Predicate<R> isAwaited) {
     // The limit follows the seats in use, so that no unused limit admits a flood all at once.
-    double next =
-        isSaturated
-            ? Math.min(limit, seats / STEP)
-            : Math.max(limit / STEP, Math.min(limit, seats) * STEP);
-    limit = Math.max(MIN_SEATS, next);
+    double used = Math.min(limit, seats);
+    if (!isSaturated) {
+      limit = Math.max(MIN_SEATS, Math.max(limit / STEP, used * STEP));
+    } else if (seats < limit + MIN_SEATS) {
+      // The last admitted request may exceed the limit. Beyond that, earlier cuts have yet to act.
+      limit = Math.max(MIN_SEATS, used / STEP);
+    }
     List<Ticket<R>> refused = new ArrayList<>();
     for (Share<R> share : waiting) {
       for (Ticket<R> ticket : share.queue) {

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.fairness.ModelNode.Clients;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -229,6 +233,24 @@ class SchedulerTest {
       abandonMany(A, Duration.ofMillis(1));
       enqueue("a", A);
       assertThat(tick(Duration.ofSeconds(1))).isEmpty();
+    }
+
+    @Test
+    void limitShrinksAlthoughLargeRequestsAlwaysExceedIt() {
+      scheduler = new Scheduler<>(10_000);
+      Deque<Scheduler.Ticket<String>> running = new ArrayDeque<>();
+      for (int i = 0; i < 200; i++) {
+        scheduler.enqueue("large", A, MEGABYTE, null, now, NEVER);
+      }
+      for (int i = 0; i < 100; i++) {
+        if (!running.isEmpty()) {
+          scheduler.finish(running.remove(), 0);
+        }
+        Stream.generate(scheduler::next).takeWhile(Objects::nonNull).forEach(running::add);
+        scheduler.tick(now, /* isSaturated= */ i >= 20, any -> true);
+        assertThat(running).hasSizeGreaterThan(i == 20 ? 2 : 0);
+      }
+      assertThat(running).hasSize(1);
     }
 
     @Test

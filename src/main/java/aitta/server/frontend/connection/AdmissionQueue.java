@@ -73,7 +73,7 @@ public final class AdmissionQueue {
               entry.bytes(),
               entry.continued(),
               now,
-              arrivalNanos + maxWaitNanos(timeoutNanos));
+              arrivalNanos + Scheduler.maxWaitNanos(timeoutNanos, entry.bytes()));
     }
 
     /** Returns the time from which the request's timeout counts, on the queue's clock. */
@@ -86,7 +86,7 @@ public final class AdmissionQueue {
       return setup.nanos().getAsLong() - arrivalNanos;
     }
 
-    /** Returns whether a pause of the process had used up the request's time before it entered. */
+    /** Returns whether the request's time was used up before it entered, as by a pause. */
     public boolean isExpiredOnEntry() {
       return ticket.isExpired(ticket.enqueuedNanos());
     }
@@ -227,11 +227,6 @@ public final class AdmissionQueue {
     this.scheduler = new Scheduler<>(setup.maxRequests());
   }
 
-  /** A request that starts has at least a quarter of its timeout to complete. */
-  private static long maxWaitNanos(long timeoutNanos) {
-    return timeoutNanos / 4 * 3;
-  }
-
   /** Returns the age with which a request enters now; see {@link PauseDetector#unseenNanos}. */
   public long unseenNanos() {
     return setup.unseenNanos().getAsLong();
@@ -239,7 +234,7 @@ public final class AdmissionQueue {
 
   /** Returns whether a recent pause would use up the time of a request that entered now. */
   public boolean wouldExpire(Duration timeout) {
-    return unseenNanos() > maxWaitNanos(timeout.toNanos());
+    return unseenNanos() > Scheduler.maxWaitNanos(timeout.toNanos(), 0);
   }
 
   /** Returns the earliest time at which input that is seen now may have arrived. */
@@ -284,7 +279,7 @@ public final class AdmissionQueue {
         later.execute(this::tick);
       }
       if (slot.isExpiredOnEntry()) {
-        slot.refuse(AdmissionRefusal.PAUSE);
+        slot.refuse(unseenNanos() > 0 ? AdmissionRefusal.PAUSE : AdmissionRefusal.TIMEOUT);
       } else if (admitQueued(slot)) {
         slot.start(now);
       }

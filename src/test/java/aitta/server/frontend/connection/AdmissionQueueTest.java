@@ -127,6 +127,17 @@ class AdmissionQueueTest {
   }
 
   @Test
+  void largeRequestKeepsHalfOfItsTimeoutToComplete() {
+    isSaturated = true;
+    fill();
+    AdmissionQueue.Slot large = queue.enter(SHOP, 1 << 20, Duration.ofSeconds(2), () -> false);
+    tickAfter(1000);
+    assertThat(large).isNotDone();
+    tickAfter(1);
+    assertThat(large).isCompletedWithValue(false);
+  }
+
+  @Test
   void refusesQueuedRequestAfterThreeQuartersOfItsTimeout() {
     isSaturated = true;
     fill();
