@@ -103,8 +103,8 @@ export function list(words, most = 4) {
     : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
 }
 
-/** Formats ascending numbers as "0–3, 7". */
-export function spans(numbers) {
+/** Formats ascending numbers as "0–3, 7". The numbers after the first `most` runs are only counted: "0–3, 7 and 25 more". */
+export function spans(numbers, most = 5) {
   const runs = [];
   for (const number of numbers) {
     if (runs.at(-1)?.[1] === number - 1) {
@@ -113,5 +113,6 @@ export function spans(numbers) {
       runs.push([number, number]);
     }
   }
-  return runs.map(([first, last]) => (first === last ? first : `${first}–${last}`)).join(', ');
+  const shown = runs.slice(0, most).map(([first, last]) => (first === last ? first : `${first}–${last}`)).join(', ');
+  return runs.length > most ? `${shown} and ${count(numbers.length - numbers.indexOf(runs[most][0]))} more` : shown;
 }

@@ -20,11 +20,15 @@ function draw({ ranges, databases }) {
     table('What each node leads and follows', 'leaders', ['Node', 'Leads the ranges', 'Leads the Redis databases', 'Lag as a follower'],
       [...nodes].sort().map((node) => [
         h('strong', {}, node),
-        spans(ranges.filter((range) => range.leader === node).map((range) => range.range)) || '–',
-        spans(databases.filter((one) => one.leader === node).map((one) => one.database)) || '–',
+        led(ranges.filter((range) => range.leader === node).map((range) => range.range)),
+        spans(databases.filter((one) => one.leader === node).map((one) => one.database), Infinity) || '–',
         lag(ranges.flatMap(({ range, followers }) => followers.filter((one) => one.node === node).map((one) => ({ range, ...one })))),
       ])),
   ];
+}
+
+function led(ranges) {
+  return ranges.length === 0 ? '–' : [many(ranges.length, 'range'), h('span', { class: 'note' }, spans(ranges))];
 }
 
 /** @param following one node's state and lag in each range that it follows */

@@ -26,7 +26,6 @@ export class NodeTable {
   }
 
   show({ cluster, ring, repair, canLeave, at }, chosen) {
-    const most = Math.max(1, ...cluster.nodes.map((node) => node.bytes));
     const differing = differingByOwner(ring, repair);
     keyed(this.#body, cluster.nodes, (node) => node.id, (node) => this.#make(node), (row, node) => {
       const cells = row.cells;
@@ -43,7 +42,6 @@ export class NodeTable {
       say(row.bytes, bytes(node.bytes));
       say(row.used, node.usedBytes == null ? '' : `${bytes(node.usedBytes)} on disk`);
       say(row.free, node.freeBytes == null ? '' : `${bytes(node.freeBytes)} free`);
-      row.share.style.setProperty('--part', (node.bytes / most).toFixed(3));
       say(cells[4].firstChild, count(node.rangesOwned));
       say(row.hints, count(node.hintsHeld));
       say(row.hintsFor, Object.entries(node.hintsFor ?? {})
@@ -71,7 +69,6 @@ export class NodeTable {
       status: h('span'),
       build: h('span', { class: 'note', title: 'Version and commit' }),
       bytes: h('span'),
-      share: h('span', { class: 'share', 'aria-hidden': 'true' }),
       used: h('span', { class: 'note', title: 'Data and event journal, including deleted data that has not been freed yet' }),
       free: h('span', { class: 'note', title: 'Free space on the disk' }),
       hints: h('span'),
@@ -82,7 +79,7 @@ export class NodeTable {
     };
     parts.actions = h('span', { class: 'actions' }, parts.stop, parts.leave, parts.removal);
     const contents = [
-      [pick, parts.note, parts.link], [parts.status, parts.build], [h('span')], [parts.bytes, parts.share, parts.used, parts.free],
+      [pick, parts.note, parts.link], [parts.status, parts.build], [h('span')], [parts.bytes, parts.used, parts.free],
       [h('span')], [parts.hints, parts.hintsFor], [], [parts.actions],
     ];
     const row = h('tr', { role: 'row' }, contents.map((content, index) =>

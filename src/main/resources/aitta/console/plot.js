@@ -1,17 +1,19 @@
-// A small line chart of the last 15 minutes. For accessibility, the legend shows the latest values as
-// text, and the arrow keys select earlier values.
+// A small line chart that spans its data, up to 15 minutes. For accessibility, the legend shows the latest
+// values as text, and the arrow keys select earlier values.
 
 import { h, put, s, say, set } from './dom.js';
-import { bytes, clock } from './format.js';
+import { bytes, clock, span } from './format.js';
 
 const WIDTH = 480;
 const HEIGHT = 150;
 const LEFT = 4;
 const RIGHT = 4;
-const TOP = 10;
+const TOP = 16;
 const BOTTOM = 18;
-const SPAN_MILLIS = 15 * 60 * 1000;
-const TICK_MILLIS = 5 * 60 * 1000;
+const MIN_SPAN_MILLIS = 5_000;
+const MAX_SPAN_MILLIS = 15 * 60 * 1000;
+const TICK_MILLIS = [5, 10, 15, 30, 60, 120, 300].map((seconds) => seconds * 1000);
+const MOST_TICKS = 4;
 
 /**
  * @param lines the names of the lines
@@ -23,19 +25,18 @@ export class Plot {
   #format;
   #series = [];
   #cursor = null;
-  #now = Date.now();
 
   constructor(title, lines, format, level) {
     this.#lines = lines;
     this.#format = format;
     this.svg = s('svg', {
       viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', tabindex: 0, role: 'img',
-      'aria-label': `${title}, last 15 minutes. Use the left and right arrow keys to select a time.`,
+      'aria-label': `${title}. Use the left and right arrow keys to select a time.`,
     });
     this.values = lines.map(() => h('span', { class: 'value' }, '–'));
     this.top = h('span', { class: 'top', 'aria-hidden': 'true' });
-    this.ticks = Array.from({ length: SPAN_MILLIS / TICK_MILLIS }, () => h('span', { class: 'tick', 'aria-hidden': 'true' }));
-    this.time = h('span', { class: 'time', 'aria-hidden': 'true' }, 'last 15 min');
+    this.ticks = Array.from({ length: MOST_TICKS }, () => h('span', { class: 'tick', 'aria-hidden': 'true' }));
+    this.time = h('span', { class: 'time', 'aria-hidden': 'true' });
     const legend = h('ul', { class: 'legend' }, lines.map((line, index) =>
       h('li', { class: `line-${index}` }, h('span', { class: 'key', 'aria-hidden': 'true' }), `${line} `, this.values[index])));
     this.element = h('figure', { class: 'plot' },
@@ -49,9 +50,8 @@ export class Plot {
   }
 
   /** @param series for each line, its points {at, value} in chronological order; NaN leaves a gap */
-  show(series, now = Date.now()) {
+  show(series) {
     this.#series = series;
-    this.#now = now;
     this.#paint();
   }
 
@@ -59,27 +59,40 @@ export class Plot {
     return this.#series[0]?.map((point) => point.at) ?? [];
   }
 
+  /** Returns the start, end and length of the time axis, in milliseconds. */
+  #axis() {
+    const times = this.#times();
+    const to = times.at(-1) ?? Date.now();
+    const length = Math.min(MAX_SPAN_MILLIS, Math.max(MIN_SPAN_MILLIS, to - (times[0] ?? to)));
+    return { from: to - length, to, length };
+  }
+
   #paint() {
-    const from = this.#now - SPAN_MILLIS;
+    const { from, to, length } = this.#axis();
     const values = this.#series.flatMap((line) => line.map((point) => point.value)).filter(Number.isFinite);
     const most = ceiling(Math.max(0, ...values), this.#format === bytes);
-    const x = (at) => LEFT + ((at - from) / SPAN_MILLIS) * (WIDTH - LEFT - RIGHT);
+    const x = (at) => LEFT + ((at - from) / length) * (WIDTH - LEFT - RIGHT);
     const y = (value) => HEIGHT - BOTTOM - (value / most) * (HEIGHT - TOP - BOTTOM);
     const grid = [0, 0.5, 1].map((part) =>
       s('line', { class: 'grid', x1: 0, x2: WIDTH, y1: y(most * part), y2: y(most * part) }));
+    const step = TICK_MILLIS.find((millis) => length / millis <= MOST_TICKS);
     this.ticks.forEach((tick, index) => {
-      const at = (Math.floor(this.#now / TICK_MILLIS) - index) * TICK_MILLIS;
-      tick.style.setProperty('left', `${(x(at) / WIDTH) * 100}%`);
-      say(tick, clock(at).slice(0, 5));
-      grid.push(s('line', { class: 'grid', x1: x(at), x2: x(at), y1: TOP, y2: HEIGHT - BOTTOM }));
+      const at = (Math.floor(to / step) - index) * step;
+      const part = x(at) / WIDTH;
+      tick.hidden = values.length === 0 || part < 0.08 || part > 0.92; // A label at the edge would stick out.
+      if (!tick.hidden) {
+        tick.style.setProperty('left', `${part * 100}%`);
+        say(tick, step < 60_000 ? clock(at) : clock(at).slice(0, 5));
+        grid.push(s('line', { class: 'grid', x1: x(at), x2: x(at), y1: TOP, y2: HEIGHT - BOTTOM }));
+      }
     });
     const lines = this.#series.map((points, index) =>
       s('path', { class: `stroke line-${index}`, d: path(points.filter((point) => point.at >= from), x, y) }));
     const at = this.#cursor === null ? null : this.#times()[this.#cursor];
     const cursor = at ? s('line', { class: 'cursor', x1: x(at), x2: x(at), y1: 0, y2: HEIGHT - BOTTOM }) : [];
     put(this.svg, grid, lines, cursor);
-    say(this.top, values.length === 0 ? 'waiting for data' : this.#format(most));
-    say(this.time, at ? clock(at) : 'last 15 min');
+    say(this.top, values.length === 0 ? 'no data yet' : this.#format(most));
+    say(this.time, at ? clock(at) : values.length === 0 ? '' : `last ${span(length / 1000)}`);
     this.#lines.forEach((unused, index) => {
       const line = this.#series[index] ?? [];
       const point = this.#cursor === null ? line.at(-1) : line[this.#cursor];
@@ -89,7 +102,8 @@ export class Plot {
 
   #point(event) {
     const box = this.svg.getBoundingClientRect();
-    const at = this.#now - SPAN_MILLIS + ((event.clientX - box.left) / box.width) * SPAN_MILLIS;
+    const { from, length } = this.#axis();
+    const at = from + ((event.clientX - box.left) / box.width) * length;
     const times = this.#times();
     let best = null;
     times.forEach((time, index) => {

@@ -6,15 +6,18 @@ import { field, h, put } from './dom.js';
 import { poll } from './feed.js';
 import { bytes, count } from './format.js';
 import { BUCKET, href } from './keys.js';
+import { isStrong } from './objects.js';
 import { LIMIT, Pages } from './pages.js';
 import { quotas } from './quotas.js';
 
 export function view(root) {
+  let shown = [];
   const pages = new Pages(
     async (prefix, cursor) => {
       const query = new URLSearchParams({ include: 'size', limit: LIMIT, ...(prefix && { prefix }), ...(cursor && { cursor }) });
       const page = await json(`/v1/buckets?${query}`);
-      return { items: page.buckets, next: page.next };
+      shown = await Promise.all(page.buckets.map(async (one) => ({ ...one, consistency: await consistency(one, shown) })));
+      return { items: shown, next: page.next };
     },
     table,
     (prefix) => (prefix ? `No bucket begins with ${prefix}.` : 'There are no buckets yet. To create one, open it by name and write a key.'),
@@ -65,6 +68,12 @@ export function view(root) {
   };
 }
 
+/** Returns 'strong', 'eventual', or null if the request fails. Only an empty bucket can change, so earlier results are reused. */
+async function consistency({ bucket, keys }, earlier) {
+  return earlier.find((one) => one.bucket === bucket && one.keys > 0 && keys > 0)?.consistency
+    ?? isStrong(bucket).then((strong) => (strong ? 'strong' : 'eventual'), () => null);
+}
+
 function createStrong(bucket) {
   return ask(`/v1/buckets/${encodeURIComponent(bucket)}`, {
     method: 'PUT',
@@ -76,11 +85,12 @@ function createStrong(bucket) {
 
 function table(buckets) {
   const figure = (label, text) => h('td', { role: 'cell', 'data-label': label, class: 'figure' }, text);
-  return h('table', { class: 'stacked keys', role: 'table' },
-    h('caption', { class: 'unseen' }, 'Buckets and their approximate sizes'),
-    h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, ['Bucket', 'Keys (approx.)', 'Size (approx.)'].map((column, index) =>
-      h('th', { scope: 'col', role: 'columnheader', class: index ? 'figure' : null }, column)))),
+  return h('table', { class: 'stacked keys buckets', role: 'table' },
+    h('caption', { class: 'unseen' }, 'Buckets, their consistency and their approximate sizes'),
+    h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, ['Bucket', 'Consistency', 'Keys (approx.)', 'Size (approx.)'].map((column, index) =>
+      h('th', { scope: 'col', role: 'columnheader', class: index > 1 ? 'figure' : null }, column)))),
     h('tbody', { role: 'rowgroup' }, buckets.map((one) => h('tr', { role: 'row' },
       h('th', { scope: 'row', role: 'rowheader' }, h('a', { href: href(one.bucket), 'data-item': true }, one.bucket)),
+      h('td', { role: 'cell', 'data-label': 'Consistency' }, h(one.consistency === 'strong' ? 'strong' : 'span', {}, one.consistency ?? 'unknown')),
       figure('Keys', count(one.keys)), figure('Size', bytes(one.bytes))))));
 }

@@ -1,4 +1,4 @@
-// The Cluster page, which is the console's start page. It shows health messages, the nodes, the replication plan, the leaders and the ring.
+// The Cluster page, which is the console's start page. The ring and the charts come before everything that grows with the cluster.
 
 import { explain } from './api.js';
 import { empty, h, keyed, loading, put, s, say, set, withCode } from './dom.js';
@@ -13,6 +13,9 @@ import { replication } from './replication.js';
 import { draw, VIEW_BOX } from './ring.js';
 import { state, subscribe } from './store.js';
 import { glance } from './view-traffic.js';
+
+/** Further health messages are collapsed, so that they cannot push the ring out of view. */
+const OPEN_FINDINGS = 3;
 
 export function view(root) {
   const page = new ClusterPage(root);
@@ -53,6 +56,7 @@ class ClusterPage {
     this.#made = true;
     this.title = h('h1', { tabindex: -1 }, 'Cluster');
     this.findings = h('ul', { class: 'findings', 'aria-label': 'Cluster health' });
+    this.moreFindings = h('details', { class: 'more-findings' }, h('summary'), h('ul', { class: 'findings' }));
     this.svg = s('svg', { viewBox: VIEW_BOX, role: 'img', 'aria-label': 'Ring of key ranges by owner', 'aria-describedby': 'ring-summary-text' });
     this.svg.addEventListener('click', (event) => {
       const range = event.target.dataset?.range;
@@ -68,6 +72,9 @@ class ClusterPage {
     this.nodes = new NodeTable((id) => {
       this.#look.chosen = id;
       this.#update();
+      if (id !== null) {
+        this.svg.scrollIntoView({ block: 'nearest' });
+      }
     });
     this.transfers = h('div');
     this.repair = new RepairCard();
@@ -76,23 +83,23 @@ class ClusterPage {
       this.#update();
     } });
     const active = this.#root.contains(document.activeElement);
-    put(this.#root, this.title, this.findings,
-      h('section', { class: 'card nodes-card', 'aria-labelledby': 'nodes-title' },
-        h('h2', { id: 'nodes-title' }, 'Nodes'), this.nodes.element),
-      replication(),
-      leaders(),
-      h('div', { class: 'columns' },
+    put(this.#root, this.title, h('div', {}, this.findings, this.moreFindings),
+      h('div', { class: 'columns overview' },
         h('section', { class: 'card ring-card', 'aria-labelledby': 'ring-title' },
           h('div', { class: 'head' }, h('h2', { id: 'ring-title' }, 'Ring'),
             h('label', { class: 'check' }, byZone, ' Colour by zone')),
           h('div', { class: 'ring-box' }, this.svg, this.center),
           h('div', { class: 'ring-side' }, this.zones, this.ringSummary, this.range.element),
           this.table.element),
-        h('div', { class: 'aside' },
-          glance(),
-          h('section', { class: 'card', 'aria-labelledby': 'transfers-title' },
-            h('h2', { id: 'transfers-title' }, 'Transfers'), this.transfers),
-          this.repair.element)));
+        glance()),
+      h('section', { class: 'card nodes-card', 'aria-labelledby': 'nodes-title' },
+        h('h2', { id: 'nodes-title' }, 'Nodes'), this.nodes.element),
+      h('div', { class: 'columns' },
+        h('section', { class: 'card', 'aria-labelledby': 'transfers-title' },
+          h('h2', { id: 'transfers-title' }, 'Transfers'), this.transfers),
+        this.repair.element),
+      replication(),
+      leaders());
     if (active) {
       this.title.focus({ preventScroll: true });
     }
@@ -105,8 +112,7 @@ class ClusterPage {
 
   #update() {
     const { cluster, ring } = state;
-    keyed(this.findings, findings(cluster, state.repair), (one) => one.level + one.text,
-      (one) => h('li', { class: one.level }, h(one.href ? 'a' : 'span', { href: one.href }, withCode(one.text))));
+    this.#showFindings(findings(cluster, state.repair));
     this.#drawRing(cluster, ring);
     this.range.show(state, this.#look.range);
     this.table.show(state);
@@ -117,6 +123,18 @@ class ClusterPage {
       this.transfers.renderedText = moving;
       put(this.transfers, transfers(cluster));
     }
+  }
+
+  #showFindings(found) {
+    const all = found.toSorted((one, other) => (other.level === 'bad') - (one.level === 'bad'));
+    const rest = all.slice(OPEN_FINDINGS);
+    const fill = (list, items) => keyed(list, items, (one) => one.level + one.text,
+      (one) => h('li', { class: one.level }, h(one.href ? 'a' : 'span', { href: one.href }, withCode(one.text))));
+    fill(this.findings, all.slice(0, OPEN_FINDINGS));
+    fill(this.moreFindings.lastChild, rest);
+    const critical = rest.filter((one) => one.level === 'bad').length;
+    say(this.moreFindings.firstChild, many(rest.length, 'more message') + (critical > 0 ? `, ${count(critical)} critical` : ''));
+    this.moreFindings.hidden = rest.length === 0;
   }
 
   /** Redraws the ring only after a change, since it has hundreds of parts. */

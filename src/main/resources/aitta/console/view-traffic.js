@@ -21,6 +21,8 @@ const LATENCY = (kind, title) => ({
 });
 const READS = LATENCY('read', 'Read latency');
 
+/** This many plots come before the lists, whose length varies. */
+const FIRST_ROW = 3;
 const ALL = [
   REQUESTS,
   READS,
@@ -76,14 +78,15 @@ export function view(root) {
   const all = plots(ALL, 'h2');
   const summaryText = h('p', { class: 'lead' });
   const choice = h('select', { onchange: () => plot(choice.value || null) });
-  put(root, h('h1', { tabindex: -1 }, 'Traffic'), busiest(), slowRequests(),
-    summaryText, field('Plots of', choice), h('div', { class: 'plots' }, all.elements));
+  put(root, h('h1', { tabindex: -1 }, 'Traffic'), summaryText, field('Plots of', choice),
+    h('div', { class: 'plots' }, all.elements.slice(0, FIRST_ROW)), busiest(), slowRequests(),
+    h('div', { class: 'plots' }, all.elements.slice(FIRST_ROW)));
   let seen = -1;
   const show = () => {
     const error = state.error.metrics;
     say(summaryText, error
       ? `The metrics could not be updated: ${explain(error)}`
-      : "Client requests and load in the last 15 minutes. The console's own requests about the cluster are not counted.");
+      : "Client requests and load, for up to 15 minutes. The console's own requests about the cluster are not counted.");
     offer(choice);
     const newest = state.history.readings.at(-1)?.at ?? 0;
     if (newest !== seen) {
@@ -113,7 +116,7 @@ function offer(choice) {
 export function glance() {
   const two = plots([REQUESTS, READS], 'h3');
   const element = h('section', { class: 'card glance', 'aria-labelledby': 'glance-title' },
-    h('div', { class: 'head' }, h('h2', { id: 'glance-title' }, 'This node, last 15 minutes'), h('a', { href: '#/traffic' }, 'All metrics')),
+    h('div', { class: 'head' }, h('h2', { id: 'glance-title' }, 'This node'), h('a', { href: '#/traffic' }, 'All metrics')),
     h('div', { class: 'plots' }, two.elements));
   let seen = -1;
   const end = subscribe(() => {
