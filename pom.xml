@@ -69,6 +69,8 @@
     <spring-integration.version>7.2.1</spring-integration.version>
     <jmh.version>1.37</jmh.version>
     <commonmark.version>0.33.0</commonmark.version>
+    <!-- Searches the documentation in the browser. -->
+    <fuse.version>7.1.0</fuse.version>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
@@ -709,6 +711,7 @@
             <argument>-XX:TieredStopAtLevel=1</argument>
             <argument>-classpath</argument>
             <classpath/>
+            <argument>-Dfuse.version=${fuse.version}</argument>
             <argument>src/site/Book.java</argument>
           </arguments>
         </configuration>
@@ -722,6 +725,11 @@
             <groupId>org.commonmark</groupId>
             <artifactId>commonmark-ext-heading-anchor</artifactId>
             <version>${commonmark.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>fuse.js</artifactId>
+            <version>${fuse.version}</version>
           </dependency>
         </dependencies>
       </plugin>

@@ -29,6 +29,12 @@ LuaJ       MIT             Copyright (c) 2009-2015 Luaj.org. All rights reserved
 zstd-jni   BSD-2-Clause    Copyright (c) 2015-present, Luben Karavelov. All rights reserved.
 
 
+Code in the documentation
+-------------------------
+
+Fuse.js    Apache-2.0      Copyright (c) 2025 Kiro Risk (http://kiro.me)
+
+
 Code in the native libraries
 ----------------------------
 

@@ -1,4 +1,5 @@
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -27,15 +28,35 @@ import org.commonmark.renderer.html.HtmlRenderer;
  * java Book.java FOLDER [CONSOLE]}, from the root of the source tree. CONSOLE is the address of the
  * console, for the menu of pages that a node serves.
  *
- * <p>The pages run no script and load nothing from other hosts. PNG and SVG images are copied. Any
- * other linked file, such as README.md or a Java source, becomes a page of its own. The output is
- * one flat folder, so linked files need distinct names. The same sources give the same bytes.
+ * <p>The pages load nothing from other hosts, and only the search page runs scripts. PNG and SVG
+ * images are copied. Any other linked file, such as README.md or a Java source, becomes a page of
+ * its own. The output is one flat folder, so linked files need distinct names. The same sources
+ * give the same bytes.
  */
 class Book {
   private static final Path SITE = Path.of("src", "site");
   private static final Path PAGES = SITE.resolve("markdown");
   private static final Pattern MENU_ENTRY =
       Pattern.compile("<(?:menu|item) name=\"([^\"]+)\"(?: href=\"([^\"]+)\")?");
+  private static final Pattern SECTION =
+      Pattern.compile("(?s)<h\\d id=\"([^\"]*)\">(.*?)</h\\d>(.*?)(?=<h\\d id=|\\z)");
+  private static final String FUSE =
+      "/META-INF/resources/webjars/fuse.js/%s/dist/fuse.min.js"
+          .formatted(System.getProperty("fuse.version"));
+
+  /** Browsers load neither modules nor JSON from {@code file:} URLs, so all three are scripts. */
+  private static final String SEARCH_PAGE =
+      """
+      <h1>Search</h1>
+      <input id="query" type="search" aria-label="Search the documentation" autofocus
+        autocomplete="off" autocapitalize="off" spellcheck="false" maxlength="100">
+      <p id="found" role="status"></p>
+      <ol id="results"></ol>
+      <script defer src="fuse.min.js"></script>
+      <script defer src="sections.js"></script>
+      <script defer src="search.js"></script>
+      """;
+
   private static final List<Extension> EXTENSIONS =
       List.of(TablesExtension.create(), HeadingAnchorExtension.create());
   private static final Parser PARSER = Parser.builder().extensions(EXTENSIONS).build();
@@ -46,6 +67,7 @@ class Book {
   private final String menu;
   private final Set<Path> linked = new LinkedHashSet<>();
   private final Map<String, Path> sourceByPageName = new HashMap<>();
+  private final StringBuilder sections = new StringBuilder();
 
   private Book(Path target, String console) throws IOException {
     this.target = target;
@@ -85,6 +107,11 @@ class Book {
     for (Path file : files(SITE.resolve("resources"))) {
       Files.write(target.resolve(file.getFileName()), Files.readAllBytes(file));
     }
+    write("search.html", SEARCH_PAGE);
+    Files.writeString(target.resolve("sections.js"), "const SECTIONS = [\n" + sections + "];\n");
+    try (InputStream library = Book.class.getResourceAsStream(FUSE)) {
+      Files.write(target.resolve("fuse.min.js"), library.readAllBytes());
+    }
   }
 
   private void add(Path file) throws IOException {
@@ -98,13 +125,45 @@ class Book {
     if (name.endsWith(".md")) {
       Node text = PARSER.parse(Files.readString(file));
       text.accept(new Links(file.resolveSibling("")));
-      write(pageName(file), RENDERER.render(text));
+      String body = RENDERER.render(text);
+      write(pageName(file), body);
+      index(pageName(file), body);
     } else if (isImage(name)) {
       Files.write(target.resolve(pageName(file)), Files.readAllBytes(file));
     } else {
       String text = Files.readString(file).replace("&", "&amp;").replace("<", "&lt;");
       write(pageName(file), "<h1>" + name + "</h1>\n<pre><code>" + text + "</code></pre>\n");
     }
+  }
+
+  /** Adds each section of a rendered page to the text that the search page reads. */
+  private void index(String name, String body) {
+    for (MatchResult section : SECTION.matcher(body).results().toList()) {
+      sections.append(
+          "{href: \"%s#%s\", page: %s, heading: %s, text: %s},\n"
+              .formatted(
+                  name,
+                  section.group(1),
+                  literal(title(body)),
+                  literal(section.group(2)),
+                  literal(section.group(3))));
+    }
+  }
+
+  /** Returns the text of rendered HTML as a JavaScript string. */
+  private static String literal(String html) {
+    String text = html.replaceAll("<[^>]*>", "").replaceAll("\\s+", " ").strip();
+    return '"'
+        + text.replace("\\", "\\\\")
+            .replace("&quot;", "\\\"")
+            .replace("&lt;", "<")
+            .replace("&gt;", ">")
+            .replace("&amp;", "&")
+        + '"';
+  }
+
+  private static String title(String body) {
+    return body.substring(body.indexOf('>') + 1, body.indexOf("</h"));
   }
 
   private void write(String name, String body) throws IOException {
@@ -120,18 +179,22 @@ class Book {
         <link rel="stylesheet" href="book.css">
         </head>
         <body>
-        <nav>
+        <header>
+        <a class="brand" href="index.html">Aitta</a>
+        <a class="search" href="search.html">Search the docs</a>
+        <button type="button" popovertarget="menu">Menu</button>
+        </header>
+        <nav id="menu" popover>
         %s</nav>
         <main>
         %s</main>
         </body>
         </html>
         """;
-    String title = body.substring(body.indexOf('>') + 1, body.indexOf("</h"));
     String here = menu.replace(own, own + " aria-current=\"page\"");
     // This lets keyboard users scroll code blocks.
     String reachable = body.replace("<pre>", "<pre tabindex=\"0\">");
-    Files.writeString(target.resolve(name), page.formatted(title, here, reachable));
+    Files.writeString(target.resolve(name), page.formatted(title(body), here, reachable));
   }
 
   private static List<Path> files(Path folder) throws IOException {
