@@ -143,6 +143,32 @@ final class ConsoleMockResponses {
     page.route("**/v1/cluster/ring", route -> respond(route, 200, ring));
   }
 
+  /** Mocks 20 warnings and then a critical alert, and 4096 ranges of which n1 leads every other. */
+  static void troubled(Page page) {
+    page.route(
+        "**/v1/cluster",
+        route -> {
+          ObjectNode cluster = fetched(route);
+          ArrayNode alerts = cluster.putArray("alerts");
+          for (int i = 0; i <= 20; i++) {
+            alerts
+                .addObject()
+                .put("kind", "catching-up")
+                .put("severity", i == 20 ? "critical" : "warning")
+                .put("message", "Alert " + i + " has a message that is as long as a real one.");
+          }
+          respond(route, 200, cluster);
+        });
+    ObjectNode report = Reply.JSON.createObjectNode();
+    report.putArray("databases");
+    ArrayNode ranges = report.putArray("ranges");
+    for (int i = 0; i < 4096; i++) {
+      ObjectNode range = ranges.addObject().put("range", i);
+      range.put("leader", i % 2 == 0 ? "n1" : null).putArray("followers");
+    }
+    page.route("**/v1/cluster/leaders", route -> respond(route, 200, report));
+  }
+
   /**
    * Mocks a continuous backup with an interval of one minute, on nodes whose clocks are years
    * behind the browser's. The last backup is two minutes old on n1 and four minutes old on n2.

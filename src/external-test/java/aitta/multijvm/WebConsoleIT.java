@@ -13,6 +13,7 @@ import aitta.server.frontend.redis.RespClient;
 import com.microsoft.playwright.ElementHandle;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.options.AriaRole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -326,6 +327,122 @@ class WebConsoleIT {
     awaitText("4 096 ranges".replace(' ', '\u202f').replace("\u202franges", " ranges"));
     assertThat(page.locator(".segment").count()).isLessThanOrEqualTo(512 * 3);
     browser.check(page, "large");
+    assertThat(page.locator(".ring-box")).isInViewport();
+  }
+
+  @Order(7)
+  @Test
+  void manyAlertsAndRangeNumbersLeaveTheRingAndTheChartsInView() {
+    page = browser.open(base, Viewport.DESKTOP_LIGHT);
+    ConsoleMockResponses.troubled(page);
+    page.navigate(base + "/");
+    assertThat(page.locator(".leaders")).containsText("0, 2, 4, 6, 8 and 2\u202f043 more");
+    awaitText("these ranges: 1, 3, 5, 7, 9 and 2\u202f043 more.");
+    IsInViewportOptions entirely = new IsInViewportOptions().setRatio(0.99);
+    assertThat(page.locator(".ring-box")).isInViewport(entirely);
+    assertThat(page.locator(".glance .plots")).isInViewport(entirely);
+    assertThat(page.locator(".findings li").first()).containsText("Alert 20 ");
+    browser.check(page, "troubled");
+    page.setViewportSize(360, 740);
+    assertThat(page.locator(".ring-box")).isInViewport();
+    page.getByText("18 more messages").press("Enter");
+    assertThat(page.getByText("Alert 19 ")).isVisible();
+    browser.check(page, "troubled-phone");
+  }
+
+  @Order(7)
+  @Test
+  void sizesOfANodeAreFiguresWithoutABar() {
+    open("", Viewport.DESKTOP_LIGHT);
+    Locator sizes = page.locator(".nodes [data-label=Values]").first();
+    assertThat(sizes).containsText(Pattern.compile("on disk.*free"));
+    assertThat(sizes.locator(":empty")).hasCount(0);
+  }
+
+  @Order(7)
+  @Test
+  void chartSpansItsDataUpToFifteenMinutes() {
+    open("", Viewport.DESKTOP_LIGHT);
+    Object charts =
+        page.evaluate(
+            """
+            async () => {
+              const { Plot } = await import('/console/plot.js');
+              return [60, 1200].map((seconds) => {
+                const plot = new Plot('Requests', ['read'], String, 'h2');
+                plot.show([Array.from({ length: seconds / 5 + 1 }, (_, i) => ({ at: 5000 * i, value: 1 }))]);
+                const xs = plot.svg.querySelector('path').getAttribute('d').match(/(?<=[ML])[0-9]+/g);
+                return `${plot.time.textContent} from ${xs[0]} to ${xs.at(-1)}`;
+              });
+            }
+            """);
+    assertThat(charts)
+        .isEqualTo(List.of("last 60\u202fs from 4 to 476", "last 15\u202fmin from 4 to 476"));
+  }
+
+  @Order(7)
+  @Test
+  void listOfBucketsSaysWhichAreStrong() {
+    open("#/data", Viewport.DESKTOP_LIGHT);
+    assertThat(row(BUCKET).locator("[data-label=Consistency]")).hasText("eventual");
+    String strong = "{\"consistency\":\"strong\"}";
+    cluster
+        .client(0)
+        .put("/v1/buckets/ledger", strong, "Content-Type", "application/json")
+        .expect(200);
+    assertThat(row("ledger").locator("[data-label=Consistency]")).hasText("strong");
+    browser.check(page, "bucket-list");
+  }
+
+  @Order(7)
+  @Test
+  void docsOnAPhoneStartWithTheContentAndOpenTheMenuOnRequest() {
+    open("docs/", Viewport.PHONE_LIGHT);
+    Locator entry = page.locator("nav a[href='redis.html']");
+    assertThat(page.locator("h1")).isInViewport();
+    assertThat(entry).isHidden();
+    browser.check(page, "docs-phone");
+    button("Menu").press("Enter");
+    assertThat(entry).isVisible();
+    page.keyboard().press("Escape");
+    assertThat(entry).isHidden();
+    page.setViewportSize(1280, 800);
+    assertThat(entry).isVisible();
+    assertThat(button("Menu")).isHidden();
+  }
+
+  @Order(7)
+  @Test
+  void docsAreSearchedByKeyboardOnANodeAndFromFiles() {
+    Path files = Path.of("target/classes/aitta/docs").toAbsolutePath();
+    for (String docs : List.of(base + "/docs", "file://" + files.toUri().getRawPath())) {
+      String folder = docs.replaceFirst("/$", "");
+      page = browser.open(folder, Viewport.DESKTOP_LIGHT);
+      page.navigate(folder + "/index.html");
+      page.getByText("Search the docs").press("Enter");
+      Locator query = page.getByRole(AriaRole.SEARCHBOX);
+      Locator best = page.locator("#results li").first();
+      assertThat(query).isFocused();
+      for (String term : List.of("AITTA_SEEDS", "ok-to-stop", "hinted handoff")) {
+        query.fill(term);
+        assertThat(best).containsText(Pattern.compile(term, Pattern.CASE_INSENSITIVE));
+      }
+      query.fill("lease");
+      assertThat(best).containsText(Pattern.compile("\\b[Ll]ease"));
+      query.fill("<img src=x> (zzzzzz");
+      awaitText("No section matches.");
+      query.fill("hinted hendoff");
+      assertThat(best).containsText("Hinted handoff");
+      if (docs.startsWith(base)) { // The accessibility checker cannot read local style sheets.
+        browser.check(page, "docs-search");
+      }
+      query.press("ArrowDown");
+      assertThat(best.locator("a")).isFocused();
+      page.keyboard().press("Enter");
+      assertThat(page.locator(":target")).containsText("Hinted handoff");
+      page.goBack();
+      assertThat(best).containsText("Hinted handoff");
+    }
   }
 
   @Order(8)
