@@ -1,6 +1,7 @@
 package aitta.server.frontend.connection;
 
 import aitta.core.fairness.ShareStatistics;
+import aitta.server.frontend.connection.OpenConnections.WhenFull;
 import aitta.server.support.config.TimeLimits;
 import aitta.server.support.security.Principal;
 import aitta.server.support.security.TokensChanged;
@@ -46,6 +47,12 @@ public final class ClientPort {
    * In a shorter one, a burst of clients needs many retries.
    */
   static final int BACKLOG = 128;
+
+  /**
+   * The same for a port for probes; it is the most that Linux allows by default. A client that
+   * finds the queue full tries again only after 1 s, when a probe has already failed.
+   */
+  private static final int PROBE_BACKLOG = 4096;
 
   /**
    * The most connections that are set up at once, so that requests get the dispatcher in between.
@@ -102,8 +109,13 @@ public final class ClientPort {
   private final ActorRef acceptor;
 
   private ClientPort(
-      ActorSystem system, InetSocketAddress address, Limits limits, Protocol protocol) {
-    Props props = Props.create(Acceptor.class, () -> new Acceptor(address, limits, protocol));
+      ActorSystem system,
+      InetSocketAddress address,
+      Limits limits,
+      WhenFull whenFull,
+      Protocol protocol) {
+    Props props =
+        Props.create(Acceptor.class, () -> new Acceptor(address, limits, whenFull, protocol));
     acceptor =
         ((ExtendedActorSystem) system).systemActorOf(props, "client-port-" + UUID.randomUUID());
   }
@@ -111,7 +123,17 @@ public final class ClientPort {
   /** Starts accepting connections. The stage fails if the address cannot be bound. */
   public static CompletionStage<ClientPort> bind(
       ActorSystem system, InetSocketAddress address, Limits limits, Protocol protocol) {
-    ClientPort port = new ClientPort(system, address, limits, protocol);
+    ClientPort port = new ClientPort(system, address, limits, WhenFull.DISMISS, protocol);
+    return port.bound.thenApply(local -> port);
+  }
+
+  /**
+   * Acts like {@link #bind} for a port on which a new client never waits for room. The port may
+   * close any connection instead, so its requests must have no effect.
+   */
+  public static CompletionStage<ClientPort> bindForProbes(
+      ActorSystem system, InetSocketAddress address, Limits limits, Protocol protocol) {
+    ClientPort port = new ClientPort(system, address, limits, WhenFull.CLOSE_OLDEST, protocol);
     return port.bound.thenApply(local -> port);
   }
 
@@ -148,13 +170,14 @@ public final class ClientPort {
     private int requested; // The number of connections that the listener has yet to deliver.
     private boolean isClosing;
 
-    Acceptor(InetSocketAddress address, Limits limits, Protocol protocol) {
+    Acceptor(InetSocketAddress address, Limits limits, WhenFull whenFull, Protocol protocol) {
       this.limits = limits;
       this.protocol = protocol;
-      this.open = new OpenConnections(limits, statistics);
+      this.open = new OpenConnections(limits, whenFull, statistics);
+      int backlog = whenFull == WhenFull.DISMISS ? BACKLOG : PROBE_BACKLOG;
       Tcp.Command bind =
           TcpMessage.bind(
-              getSelf(), address, BACKLOG, List.of(new KeepAlive()), /* pullMode= */ true);
+              getSelf(), address, backlog, List.of(new KeepAlive()), /* pullMode= */ true);
       Tcp.get(getContext().getSystem()).manager().tell(bind, getSelf());
     }
 

@@ -20,6 +20,17 @@ import org.jspecify.annotations.Nullable;
  * an active one, which closes after its current response.
  */
 final class OpenConnections {
+  /** How a full port makes room for a new client. */
+  enum WhenFull {
+    /** Loses no request, so new clients may have to wait. */
+    DISMISS,
+    /**
+     * Closes the oldest connection of the tenant with the most at once, whatever it is doing. No
+     * client can then keep another out, but requests must be safe to repeat.
+     */
+    CLOSE_OLDEST
+  }
+
   /**
    * The minimum idle time before a connection may be closed without notice. Active clients also
    * pause between requests, and their next request may be on its way.
@@ -46,14 +57,16 @@ final class OpenConnections {
   private static final int SPARE_DIVISOR = 16;
 
   private final ClientPort.Limits limits;
+  private final WhenFull whenFull;
   private final Shares<ClientConnection> shares;
   // The connections that count in the shares, oldest first, with the tenant for which they count.
   private final Map<ClientConnection, Tenant> staying = new LinkedHashMap<>();
   // The connections that were closed or dismissed to make room, with the time of that decision.
   private final Map<ClientConnection, Long> leaving = new LinkedHashMap<>();
 
-  OpenConnections(ClientPort.Limits limits, ShareStatistics statistics) {
+  OpenConnections(ClientPort.Limits limits, WhenFull whenFull, ShareStatistics statistics) {
     this.limits = limits;
+    this.whenFull = whenFull;
     this.shares = new Shares<>(limits.connections(), statistics);
   }
 
@@ -92,13 +105,14 @@ final class OpenConnections {
       updateTenants();
     }
     while (shares.isOverdrawn()) {
-      ClientConnection idlest = idlest(seenUntil);
-      ClientConnection client = idlest == null ? activeToDismiss() : idlest;
+      ClientConnection toClose =
+          whenFull == WhenFull.CLOSE_OLDEST ? shares.nextToGiveWay(any -> true) : idlest(seenUntil);
+      ClientConnection client = toClose == null ? activeToDismiss() : toClose;
       client.dismiss(Objects.requireNonNull(staying.remove(client)));
       shares.displace(client);
       leaving.put(client, seenUntil);
-      if (idlest != null) {
-        idlest.closeIfDismissed();
+      if (toClose != null) {
+        toClose.closeIfDismissed();
       }
     }
   }

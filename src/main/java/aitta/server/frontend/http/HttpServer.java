@@ -41,8 +41,10 @@ public final class HttpServer {
 
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** So few connections need no share of the memory or file descriptors for clients. */
-  private static final int MANAGEMENT_CONNECTIONS = 64;
+  // The management port has a quarter of the HTTP port's connections, within these bounds. They use
+  // the file descriptors that the node keeps for itself.
+  private static final int FEWEST_MANAGEMENT_CONNECTIONS = 64;
+  private static final int MOST_MANAGEMENT_CONNECTIONS = 1024;
 
   /** How often shutdown checks whether the final responses have been written. */
   private static final Duration FLUSH = Duration.ofMillis(100);
@@ -55,6 +57,7 @@ public final class HttpServer {
   private final Function<Integer, CompletionStage<ClientPort>> management;
   private final Duration maxFlush;
   private final AtomicReference<CompletableFuture<Done>> stopped = new AtomicReference<>();
+  private volatile ShareStatistics managementConnections = new ShareStatistics();
 
   private HttpServer(
       ActorSystem system,
@@ -91,12 +94,16 @@ public final class HttpServer {
     BodyMemory memory = new BodyMemory(accounts);
     Handlers handlers = handlers(system, settings, store, memory, admission, telemetry, protection);
     HttpLayers layers = new HttpLayers(system, settings, protection);
+    int managementConnections =
+        Math.max(
+            FEWEST_MANAGEMENT_CONNECTIONS,
+            Math.min(MOST_MANAGEMENT_CONNECTIONS, settings.maxConnections() / 4));
     Function<Integer, CompletionStage<ClientPort>> management =
         port ->
-            ClientPort.bind(
+            ClientPort.bindForProbes(
                 system,
                 new InetSocketAddress(settings.host(), port),
-                limits(MANAGEMENT_CONNECTIONS, settings, admission),
+                limits(managementConnections, settings, admission),
                 layers.around(handlers.management()));
     return ClientPort.bind(
             system,
@@ -122,7 +129,13 @@ public final class HttpServer {
    *     bound
    */
   public CompletionStage<ClientPort> bindManagement(int port) {
-    return management.apply(port);
+    return management
+        .apply(port)
+        .thenApply(
+            bound -> {
+              managementConnections = bound.statistics();
+              return bound;
+            });
   }
 
   /**
@@ -214,6 +227,11 @@ public final class HttpServer {
 
   public ShareStatistics connections() {
     return server.statistics();
+  }
+
+  /** Returns the use of the management port, whose limit is 0 unless it is bound. */
+  public ShareStatistics managementConnections() {
+    return managementConnections;
   }
 
   /**

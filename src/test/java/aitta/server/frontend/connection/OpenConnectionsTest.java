@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.fairness.ShareStatistics;
 import aitta.core.fairness.Tenant;
+import aitta.server.frontend.connection.OpenConnections.WhenFull;
 import aitta.testing.TestLimits;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -22,7 +23,8 @@ class OpenConnectionsTest {
   private long now;
   private final ClientPort.Limits limits =
       new ClientPort.Limits(32, HOUR, HOUR, TestLimits.NODE, () -> now, () -> 0);
-  private final OpenConnections open = new OpenConnections(limits, new ShareStatistics());
+  private OpenConnections open =
+      new OpenConnections(limits, WhenFull.DISMISS, new ShareStatistics());
   private final List<ClientConnection> all = new ArrayList<>();
 
   /** Accepts a connection, which then names its tenant. */
@@ -63,6 +65,16 @@ class OpenConnectionsTest {
     accept(QUIET);
     assertThat(dismissed()).containsExactly(31);
     assertThat(closed()).isEmpty();
+  }
+
+  @Test
+  void portForProbesClosesTheOldestConnectionOfTheGreedyTenantAtOnce() {
+    open = new OpenConnections(limits, WhenFull.CLOSE_OLDEST, new ShareStatistics());
+    accept(QUIET);
+    fillWithBusy(GREEDY);
+    accept(GREEDY);
+    accept(QUIET);
+    assertThat(closed()).containsExactly(1, 2);
   }
 
   @Test

@@ -11,8 +11,11 @@ import aitta.server.support.security.TokenText;
 import aitta.server.support.security.TokensFile;
 import aitta.testing.TestLimits;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ManagementPortTest {
   private static final String LIVE = TestHttpServer.request("GET /health/live", "");
@@ -50,6 +53,27 @@ class ManagementPortTest {
       }
       assertThat(http.backend.requests).isEmpty();
     } finally {
+      stop(http, management);
+    }
+  }
+
+  /** The server's clock stands still, so no timeout can make room. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "GET /health/li", "GET /metrics HTTP/1.1\r\nHost: edge\r\n\r\n"})
+  void probeGetsThroughAnyNumberOfClientsThatHaveFallenSilent(String sent) throws IOException {
+    TestHttpServer http = TestHttpServer.start(TestHttpServer.options().maxConnections(1).build());
+    ClientPort management = bind(http);
+    List<RawConnection> crowd = new ArrayList<>();
+    try {
+      while (crowd.size() < 3 * management.statistics().limit()) {
+        crowd.add(new RawConnection(management.address()).send(sent));
+      }
+      assertThat(statusOf(management, "GET /health/live")).isEqualTo(200);
+      assertThat(http.server.managementConnections().displaced()).isPositive();
+    } finally {
+      for (RawConnection client : crowd) {
+        client.close();
+      }
       stop(http, management);
     }
   }
