@@ -21,15 +21,24 @@ public final class NearestName {
    * with the same last segment count as one edit apart.
    */
   public static Optional<String> nearest(String name, Collection<String> known) {
-    return known.stream()
-        .min(
-            Comparator.comparingInt((String other) -> distance(name, other))
-                .thenComparing(Comparator.naturalOrder()))
-        .filter(near -> distance(name, near) <= Math.max(1, name.length() / 4));
+    return nearest(name, known, Math.max(1, name.length() / 4));
   }
 
-  private static int distance(String one, String other) {
-    int edits = edits(one, other);
+  /**
+   * Returns the known name with the smallest edit distance, if that is at most {@code maxEdits}.
+   */
+  public static Optional<String> nearest(String name, Collection<String> known, int maxEdits) {
+    return known.stream()
+        .filter(other -> distance(name, other, maxEdits) <= maxEdits)
+        .min(
+            Comparator.comparingInt((String other) -> distance(name, other, maxEdits))
+                .thenComparing(Comparator.naturalOrder()));
+  }
+
+  /** Returns the distance, which is exact only up to {@code maxEdits}. */
+  private static int distance(String one, String other, int maxEdits) {
+    int longer = Math.abs(one.length() - other.length());
+    int edits = longer > maxEdits ? longer : edits(one, other);
     return lastPart(one).equals(lastPart(other)) ? Math.min(1, edits) : edits;
   }
 

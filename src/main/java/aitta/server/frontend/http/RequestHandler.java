@@ -188,6 +188,7 @@ final class RequestHandler {
     CompletableFuture<HttpResponse> response = new CompletableFuture<>();
     try {
       checkHead(call);
+      call.checkHeaderNames();
       // Copy the result into a plain CompletableFuture. Pekko returns an adapter of a Scala future,
       // which would run each dependent stage on the common pool.
       routes

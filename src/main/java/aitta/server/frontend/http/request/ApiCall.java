@@ -9,6 +9,7 @@ import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.BodySink;
 import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.syntax.HeaderSpelling;
 import aitta.server.frontend.http.syntax.LoggedPath;
 import aitta.server.frontend.http.syntax.Query;
 import aitta.server.frontend.http.syntax.RawTarget;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -127,6 +129,20 @@ public final class ApiCall {
       headers.merge(name, header.value(), (before, line) -> before + ", " + line);
     } else if (SINGLE.contains(name) && headers.put(name, header.value()) != null) {
       repeated.add(name);
+    }
+  }
+
+  /** Refuses a request with a header that is a misspelling of one of Aitta's own. */
+  public void checkHeaderNames() throws Refusal {
+    for (HttpHeader header : request.getHeaders()) {
+      if (header instanceof RawRequestURI || headers.containsKey(header.lowercaseName())) {
+        continue;
+      }
+      Optional<String> meant = HeaderSpelling.correctionOf(header.lowercaseName());
+      if (meant.isPresent()) {
+        throw Refusal.invalid(
+            "header " + header.name() + " is unknown; did you mean " + meant.get() + "?");
+      }
     }
   }
 
