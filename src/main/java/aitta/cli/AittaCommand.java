@@ -40,12 +40,10 @@ import aitta.cli.subcommand.Subcommand;
 import aitta.cli.transfer.TransferException;
 import aitta.client.error.AittaException;
 import aitta.core.model.ExplainedFailure;
-import aitta.core.model.NearestName;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -274,23 +272,31 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
    */
   private static int onUsageError(ParameterException exception, String[] args) {
     CommandLine command = exception.getCommandLine();
-    command.getErr().println("aitta: " + usageErrorMessage(exception));
+    // In 'aitta member list', the mistake is the first word and not what 'aitta list' lacks.
+    for (CommandLine outer = command; outer != null; outer = outer.getParent()) {
+      command = outer.getUnmatchedArguments().isEmpty() ? command : outer;
+    }
+    command.getErr().println("aitta: " + usageErrorMessage(command, exception, List.of(args)));
     command
         .getErr()
         .println("For usage, run: " + command.getCommandSpec().qualifiedName() + " --help");
     return command.getCommandSpec().exitCodeOnInvalidInput();
   }
 
-  private static String usageErrorMessage(ParameterException exception) {
-    CommandLine command = exception.getCommandLine();
+  private static String usageErrorMessage(
+      CommandLine command, ParameterException exception, List<String> args) {
     List<String> unmatched = command.getUnmatchedArguments();
     // Report an unknown argument first, because it may be a misspelling of a required option.
     if (!unmatched.isEmpty()) {
       String word = unmatched.get(0);
-      List<String> known = new ArrayList<>(command.getSubcommands().keySet());
-      command.getCommandSpec().options().forEach(option -> known.addAll(List.of(option.names())));
+      List<String> topLevel =
+          SUBCOMMANDS.stream().map(one -> one.getAnnotation(Command.class).name()).toList();
       return "'%s' is not a known subcommand, option or argument%s"
-          .formatted(word, NearestName.hint(word, known));
+          .formatted(
+              word,
+              Suggestions.of(command.getCommandSpec(), word, args, topLevel)
+                  .map(meant -> "; did you mean " + meant + "?")
+                  .orElse(""));
     }
     return String.valueOf(exception.getMessage())
         .replaceFirst(" is not an? (int|long|double)$", " is not a valid number");

@@ -89,6 +89,50 @@ class AittaCommandTest {
         .contains("is not a known subcommand, option or argument; did you mean " + meant + "?");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "set b k v, put",
+    "SET k v, put",
+    "GET k, get",
+    "del b k, delete",
+    "version, --version",
+    "help, --help",
+    "snapshot save f, backup",
+    "snapshot restore f, restore",
+    "member remove n1, remove",
+    "member add n4, node",
+    "member list, status",
+    "bucket delete b, delete-keys and then reset",
+    "bucket ls, list",
+    "bucket export b, aitta export",
+    "cluster info, aitta status",
+    "node list, aitta status",
+    "node decommission n1, aitta leave"
+  })
+  void errorForTheWordOfAnotherToolSuggestsTheCommandThatMeansTheSame(String line, String meant) {
+    assertThat(execute(line.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains("; did you mean " + meant + "?");
+  }
+
+  @Test
+  void surplusArgumentIsNotTakenForACommand() {
+    assertThat(execute("locate", "b", "k", "status")).isEqualTo(2);
+    assertThat(err.toString()).doesNotContain("did you mean");
+  }
+
+  @Test
+  void everySynonymIsUnknownAndLeadsToACommandThatExists() {
+    List<String> commands =
+        subcommands(CommandLineRun.commandLine(Console.ofProcess())).stream()
+            .map(words -> String.join(" ", words))
+            .toList();
+    assertThat(commands).doesNotContainAnyElementsOf(Suggestions.SYNONYMS.keySet());
+    assertThat(Suggestions.SYNONYMS.values())
+        .filteredOn(meant -> !meant.startsWith("--"))
+        .map(meant -> meant.replace(" and then reset", ""))
+        .isSubsetOf(commands);
+  }
+
   @Test
   void unknownArgumentIsReportedBeforeMissingArguments() {
     List<String> unreported = new ArrayList<>();
