@@ -16,7 +16,6 @@ import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -118,17 +117,6 @@ class ReadmeIT {
       checkNode(shell, block.commands());
       return;
     }
-    if (block.commands().contains("/metrics")) {
-      // These blocks only observe, and show the result of work in the background.
-      await("the hint to be stored or delivered")
-          .pollInterval(Duration.ofMillis(500))
-          .untilAsserted(() -> checkOutput(shell, block));
-    } else {
-      checkOutput(shell, block);
-    }
-  }
-
-  private void checkOutput(Shell shell, ShellBlock block) throws Exception {
     PastedBlock running = paste(shell, Map.of(), block.commands());
     assertThat(running.await()).as("%s: %s", shell, running).isZero();
     if (block.commands().contains("aitta token")) {
