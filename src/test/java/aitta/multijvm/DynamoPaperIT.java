@@ -53,6 +53,7 @@ class DynamoPaperIT {
     // 4.6: the client merges the carts. The third acknowledgement comes from the fallback node,
     // which keeps a hint, even across a crash, and delivers it when C returns.
     String merged = put(a, "w=3", "rye, oats, barley", both).etag();
+    assertThat(NodeContents.hintsHeld(fallback, c.id())).isPositive();
     fallback.kill();
     fallback.startAndAwaitReady();
     await("the hint").until(() -> NodeContents.hintsHeld(fallback, c.id()) > 0);

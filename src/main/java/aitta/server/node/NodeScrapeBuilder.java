@@ -4,6 +4,7 @@ import aitta.api.ClusterReport;
 import aitta.api.ScrubReport;
 import aitta.core.fairness.ShareStatistics;
 import aitta.core.model.BucketScope;
+import aitta.core.model.NodeId;
 import aitta.core.quota.QuotaPolicy;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
@@ -41,6 +42,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -83,7 +86,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "Timestamps ignored because they were too far ahead",
         data.clock().notAdopted());
     if (data.actors() != null) {
-      actors(data.actors(), data.actors().admin.reports().of(view.self()));
+      actors(data.actors(), data.actors().admin.reports().of(view.self()), view.peers().keySet());
       flags(
           "aitta_alerts",
           "1 for each condition in the cluster that needs an operator",
@@ -97,14 +100,13 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     }
   }
 
-  private void actors(DataWiring data, NodeReport own) {
+  private void actors(DataWiring data, NodeReport own, Set<NodeId> members) {
     gauge("aitta_ring_transfers", "Ranges being transferred to this node", own.transfers().size());
-    gauges("aitta_hint_held", "Hints stored for each node", "target", own.hintsFor());
     messages(data.shared.peers());
     coordinators(data.wiring.engines().statistics());
     logs(data.wiring.logStatistics());
     feeds(data.store.feeds().statistics());
-    hints(data.wiring.local().hintStatistics());
+    hints(data.wiring.local().hintStatistics(), members);
     replicas(data.wiring.local().router().statistics());
     scrub(data.scrubber().report(), data.scrubber().completedMillis());
     quotas(data.store.quotas());
@@ -172,6 +174,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
   private void shares(HttpServer http, RedisPorts redis, @Nullable DataWiring data) {
     Map<String, ShareStatistics> all = new TreeMap<>();
     all.put("http_connections", http.connections());
+    all.put("management_connections", http.managementConnections());
     all.put("redis_connections", redis.connections());
     all.put("redis_waiters", redis.traffic().waiters());
     if (data != null) {
@@ -280,8 +283,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
   }
 
   private void logs(RaftStatistics logs) {
-    gauge(
-        "aitta_raft_ranges_led", "Ranges whose strong buckets this node leads", logs.led().size());
+    gauge("aitta_raft_ranges_led", "Ranges whose strong buckets this node leads", logs.ledCount());
     gauge(
         "aitta_raft_open_requests",
         "Requests in progress on this node's Raft leaders",
@@ -311,12 +313,17 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "aitta_feed_cut", "Feeds closed because no owner of a range responded", feeds.cut().sum());
   }
 
-  private void hints(HintStatistics hints) {
+  private void hints(HintStatistics hints, Set<NodeId> members) {
+    gauges(
+        "aitta_hint_held",
+        "Hints stored for each node",
+        "target",
+        Objects.requireNonNullElse(hints.counts(), Map.of()));
     counters(
         "aitta_hint_delivered",
         "Hints delivered to their target",
         "target",
-        hints.deliveredCounts());
+        hints.deliveredCounts(members));
     counter("aitta_hint_kept", "Hints stored for unreachable owners", hints.stored().sum());
     counter("aitta_hint_refused", "Hints refused because there is no room", hints.refused().sum());
     counter(

@@ -2,6 +2,7 @@ package aitta.server.eventual.hint;
 
 import aitta.core.model.NodeId;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -81,9 +82,11 @@ public final class HintStatistics {
     return counts;
   }
 
-  public Map<NodeId, Long> deliveredCounts() {
+  /** Returns the number of hints delivered to each target that is still a member. */
+  public Map<NodeId, Long> deliveredCounts(Set<NodeId> members) {
     Map<NodeId, Long> counts = new TreeMap<>();
     delivered.forEach((target, count) -> counts.put(target, count.sum()));
+    counts.keySet().retainAll(members);
     return counts;
   }
 

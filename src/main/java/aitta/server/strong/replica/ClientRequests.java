@@ -187,8 +187,9 @@ final class ClientRequests implements LeaderExecution.Host {
     }
     if (setup.self().equals(leader)) {
       setup.statistics().leads(table.range(), execution.open(), execution.deferredTenants());
-      // While no leader is known, the queued requests still count towards this node's statistics.
-    } else if (leader != null) {
+    } else if (leader == null) {
+      setup.statistics().lostLeader(table.range());
+    } else {
       setup.statistics().stoppedLeading(table.range());
     }
   }

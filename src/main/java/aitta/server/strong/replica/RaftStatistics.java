@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counters for the Raft replicas of a node. This class is thread-safe. */
 public final class RaftStatistics {
-  private record Load(int open, int deferredTenants) {}
+  private record Load(int open, int deferredTenants, boolean isLeader) {}
 
-  // The load of each range that this node leads.
+  // The load of each range of which this node is the last known leader.
   private final Map<Integer, Load> led = new ConcurrentHashMap<>();
   private final Map<Integer, ShareStatistics> blockedCommands = new ConcurrentHashMap<>();
   private final LongAdder committed = new LongAdder();
@@ -19,7 +19,13 @@ public final class RaftStatistics {
 
   /** Records that this node leads a range, and the number of requests pending there. */
   void leads(int range, int open, int deferredTenants) {
-    led.put(range, new Load(open, deferredTenants));
+    led.put(range, new Load(open, deferredTenants, true));
+  }
+
+  /** Records that a range has no known leader. Requests that are queued here still count. */
+  void lostLeader(int range) {
+    led.computeIfPresent(
+        range, (any, load) -> new Load(load.open(), load.deferredTenants(), false));
   }
 
   void stoppedLeading(int range) {
@@ -47,7 +53,12 @@ public final class RaftStatistics {
     overShare.increment();
   }
 
-  /** Returns the ranges that this node leads. */
+  /** Returns the number of ranges that this node leads. */
+  public long ledCount() {
+    return led.values().stream().filter(Load::isLeader).count();
+  }
+
+  /** Returns the ranges that this node leads, or has led and knows no successor for. */
   public Set<Integer> led() {
     return Set.copyOf(led.keySet());
   }

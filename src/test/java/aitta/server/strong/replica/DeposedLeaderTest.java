@@ -44,8 +44,7 @@ class DeposedLeaderTest {
   private RaftReplicaUnderTest replica;
   private CompletableFuture<PeerMessage.PeerResponse> write;
 
-  @BeforeEach
-  void proposeAndLoseTheLeadership(@TempDir Path dir) {
+  private void startAsLeader(Path dir) {
     system = TestSystem.onVirtualTime(new TestJournal(), dir);
     LostRaftLogs none = Losses.none();
     replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE), none, B, C);
@@ -60,7 +59,11 @@ class DeposedLeaderTest {
     awaitSent(Message.RequestVote.class);
     receive(1, new Message.Vote(false));
     awaitSent(Message.Append.class);
+  }
 
+  @BeforeEach
+  void proposeAndLoseTheLeadership(@TempDir Path dir) {
+    startAsLeader(dir);
     write = replica.send(WRITE, TestLimits.REQUEST);
     CompletableFuture<PeerMessage.PeerResponse> redis =
         replica.send(
@@ -80,6 +83,16 @@ class DeposedLeaderTest {
   @AfterEach
   void close() {
     system.close();
+  }
+
+  @Test
+  void leaderWithoutAMajorityIsNotCountedAlthoughItHasNoSuccessor(@TempDir Path fresh) {
+    system.close();
+    startAsLeader(fresh);
+    system.awaitUntil(() -> replica.statistics.ledCount() == 1);
+    replica.reach(Set.of(RaftReplicaUnderTest.SELF));
+
+    system.awaitUntil(() -> replica.statistics.ledCount() == 0);
   }
 
   @Test
