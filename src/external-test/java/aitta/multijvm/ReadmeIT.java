@@ -166,6 +166,8 @@ class ReadmeIT {
     String here =
         withTestPorts(commands)
             .replace("target/aitta", Packaged.LAUNCHER.toString())
+            // The read that is meant to fail would wait for the long timeout of tests.
+            .replace("?r=3'", "?r=3&timeout=5s'")
             // Each shell gets its own, initially empty buckets.
             .replace("/buckets/", "/buckets/" + shell.name());
     Map<String, String> variables = new HashMap<>(environment);
