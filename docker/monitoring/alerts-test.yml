@@ -50,14 +50,6 @@ tests:
         exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
   - interval: 1m
     input_series:
-      - { series: 'aitta_coordinator_rounds_total{instance="bad",kind="read",outcome="quorum_not_met"}', values: 0+60x60 }
-      - { series: 'aitta_coordinator_rounds_total{instance="good",kind="read",outcome="quorum_not_met"}', values: 0+1x60 }
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaQuorumFailures",alertstate="firing"})
-        eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
-  - interval: 1m
-    input_series:
       - { series: 'aitta_http_requests_seconds_count{instance="bad",status="429"}', values: 0+600x60 }
       - { series: 'aitta_http_requests_seconds_count{instance="good",status="429"}', values: 0+6x60 }
     promql_expr_test:
@@ -80,22 +72,6 @@ tests:
       - { series: 'aitta_redis_errors_total{instance="good",cause="invalid"}', values: 0+600x60 }
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="AittaRedisOverloaded",alertstate="firing"})
-        eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
-  - interval: 1m
-    input_series:
-      - { series: 'aitta_redis_errors_total{instance="bad",cause="unavailable"}', values: 0+60x60 }
-      - { series: 'aitta_redis_errors_total{instance="good",cause="unavailable"}', values: 0+1x60 }
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaRedisUnavailable",alertstate="firing"})
-        eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
-  - interval: 1m
-    input_series:
-      - { series: 'aitta_redis_errors_total{instance="bad",cause="busy"}', values: 0+60x60 }
-      - { series: 'aitta_redis_errors_total{instance="good",cause="busy"}', values: 0+1x60 }
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaRedisUnavailable",alertstate="firing"})
         eval_time: 60m
         exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
   - interval: 1m
@@ -192,3 +168,76 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="AittaKeyHot",alertstate="firing"})
         eval_time: 60m
         exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  # An outage pages within two minutes, and the page ends five minutes after the outage.
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_failing_seconds_total{instance="n1",cause="unavailable"}', values: 0x60 60+60x2 180x20 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 62m
+        exp_samples: [{ labels: '{alertname="AittaRequestsFailing"}', value: 1 }]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 69m
+        exp_samples: []
+  # A failover of 20 s does not page, however many nodes see it.
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_failing_seconds_total{instance="n1",cause="unavailable"}', values: 0x60 20x30 }
+      - { series: 'aitta_failing_seconds_total{instance="n2",cause="unavailable"}', values: 0x60 20x30 }
+      - { series: 'aitta_failing_seconds_total{instance="n3",cause="unavailable"}', values: 0x60 20x30 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 62m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 76m
+        exp_samples: []
+  # One failure every three minutes pages, even if a different node sees each.
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_failing_seconds_total{instance="n1",cause="internal"}', values: 0x60 1x5 2x5 3x5 4x5 }
+      - { series: 'aitta_failing_seconds_total{instance="n2",cause="internal"}', values: 0x63 1x5 2x5 3x5 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 77m
+        exp_samples: [{ labels: '{alertname="AittaRequestsFailing"}', value: 1 }]
+  # Failures of 10 s in every 20 minutes page once they have burnt six times the budget of six hours.
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_failing_seconds_total{instance="n1",cause="unavailable"}', values: 0 10x19 20x19 30x19 40x19 50x19 60x19 70x19 80x19 90x19 100x19 110x19 120x19 130x19 140x19 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 202m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 262m
+        exp_samples: [{ labels: '{alertname="AittaRequestsFailing"}', value: 1 }]
+  # A long outage leaves a warning for half an hour.
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_failing_seconds_total{instance="n1",cause="unavailable"}', values: 0+60x10 600x40 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{ labels: '{alertname="AittaRequestsFailing"}', value: 1 }]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{alertname="AittaErrorBudgetDrains"}', value: 1 }]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 45m
+        exp_samples: []
+  # What clients cause only warns, however long it lasts.
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_failing_seconds_total{instance="n1",cause="busy"}', values: 0+60x60 }
+      - { series: 'aitta_failing_seconds_total{instance="n1",cause="demanding"}', values: 0+60x60 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{alertname="AittaRangeBusy"}', value: 1 }, { labels: '{alertname="AittaRequestsTooDemanding"}', value: 1 }]

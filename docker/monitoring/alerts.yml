@@ -1,5 +1,7 @@
 # Prometheus alert rules for Aitta. Each description says what the alert means and what to do first. See metrics.md and
 # troubleshooting.md in src/site/markdown for details.
+#
+# A critical alert pages the operator, so a condition that a client can cause is only a warning.
 groups:
   - name: aitta
     rules:
@@ -13,8 +15,8 @@ groups:
 
       - alert: AittaNodeNotReady
         expr: aitta_node_ready == 0
-        for: 2m
-        labels: { severity: warning }
+        for: 5m
+        labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} is running but not ready"
           description: "The node is not serving requests. GET /health/ready on the node returns the reason."
@@ -44,13 +46,58 @@ groups:
           summary: "The disk of {{ $labels.instance }} will be full within a day at the current rate"
           description: "Add nodes or disk space before the node starts refusing new data."
 
-      - alert: AittaQuorumFailures
-        expr: sum by (instance, kind) (rate(aitta_coordinator_rounds_total{outcome="quorum_not_met"}[5m])) > 0.1
-        for: 2m
+      # The objective is that no request fails in 99.9 % of a node's seconds. These are the multiwindow, multi-burn-rate alerts
+      # of the Site Reliability Workbook, chapter 5: the long window shows that the failure matters, and the short one that it
+      # continues.
+      - record: cause:aitta_failing_seconds:rate5m
+        expr: max without (instance, pod) (rate(aitta_failing_seconds_total[5m]))
+      - record: cause:aitta_failing_seconds:rate30m
+        expr: max without (instance, pod) (rate(aitta_failing_seconds_total[30m]))
+      - record: cause:aitta_failing_seconds:rate1h
+        expr: max without (instance, pod) (rate(aitta_failing_seconds_total[1h]))
+      - record: cause:aitta_failing_seconds:rate6h
+        expr: max without (instance, pod) (rate(aitta_failing_seconds_total[6h]))
+      - record: cause:aitta_failing_seconds:rate3d
+        expr: max without (instance, pod) (rate(aitta_failing_seconds_total[3d]))
+
+      # Holds at 14.4 times the budget for an hour, or 6 times for six hours, until five minutes after the last failure. A client
+      # with few requests cannot burn the budget that fast, so a failure in every 5 minutes of a quarter of an hour also counts.
+      - record: cause:aitta_failing_seconds:burning
+        expr: >-
+          cause:aitta_failing_seconds:rate5m > 0 and (
+          (cause:aitta_failing_seconds:rate1h > 14.4 * 0.001 and cause:aitta_failing_seconds:rate5m > 14.4 * 0.001)
+          or (cause:aitta_failing_seconds:rate6h > 6 * 0.001 and cause:aitta_failing_seconds:rate30m > 6 * 0.001)
+          or (min_over_time(cause:aitta_failing_seconds:rate5m[15m]) > 0 and cause:aitta_failing_seconds:rate5m offset 15m))
+
+      - alert: AittaRequestsFailing
+        expr: cause:aitta_failing_seconds:burning{cause=~"unavailable|internal"}
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} is returning 503 for {{ $labels.kind }} requests"
-          description: "Too few replicas respond in time to form a quorum. Run 'aitta status' and look for nodes that are down, slow or catching up."
+          summary: "Requests keep failing through no fault of their clients ({{ $labels.cause }})"
+          description: "If the cause is 'unavailable', run 'aitta status' and 'aitta leaders', and look for nodes that are down, slow or catching up. If it is 'internal', the logs of the nodes have the error."
+
+      - alert: AittaErrorBudgetDrains
+        expr: >-
+          cause:aitta_failing_seconds:rate3d{cause=~"unavailable|internal"} > 0.001 and cause:aitta_failing_seconds:rate6h > 0.001
+          and cause:aitta_failing_seconds:rate30m > 0 unless cause:aitta_failing_seconds:burning
+        labels: { severity: warning }
+        annotations:
+          summary: "Requests have failed in more than 0.1 % of the seconds of three days ({{ $labels.cause }})"
+          description: "Find the times and the nodes in aitta_failing_seconds_total, and read their logs. Look for pauses and restarts."
+
+      - alert: AittaRangeBusy
+        expr: cause:aitta_failing_seconds:burning{cause="busy"}
+        labels: { severity: warning }
+        annotations:
+          summary: "Scripts or other long requests keep a range busy"
+          description: "HTTP requests for that range fail with 503, and Redis commands wait or fail. 'aitta slow' names the long requests and their clients."
+
+      - alert: AittaRequestsTooDemanding
+        expr: cause:aitta_failing_seconds:burning{cause="demanding"}
+        labels: { severity: warning }
+        annotations:
+          summary: "Requests with short timeouts or high quorums keep failing"
+          description: "These requests need more than a majority of the replicas, or leave them less than half of aitta.request.timeout. If the clients need that, look for a node that is down or slow. Otherwise change the clients."
 
       - alert: AittaOverloaded
         expr: sum by (instance) (rate(aitta_http_requests_seconds_count{status="429"}[5m])) > 1
@@ -80,14 +127,6 @@ groups:
           summary: "{{ $labels.instance }} is shedding Redis commands"
           description: "The node lacks the CPU time or memory for some commands, and rejects them. Run 'aitta top' to find the busiest clients. Add nodes or reduce the load."
 
-      - alert: AittaRedisUnavailable
-        expr: sum by (instance, cause) (rate(aitta_redis_errors_total{cause=~"unavailable|busy"}[5m])) > 0.1
-        for: 2m
-        labels: { severity: critical }
-        annotations:
-          summary: "Redis commands on {{ $labels.instance }} are failing because their range is {{ $labels.cause }}"
-          description: "If the range is unavailable, run 'aitta leaders' and look for ranges without a leader. If it is busy, a script or another long request is blocking it, and 'aitta slow' names that request and its client."
-
       - alert: AittaRedisInternalErrors
         expr: sum by (instance) (increase(aitta_redis_errors_total{cause="internal"}[10m])) > 0
         labels: { severity: warning }
@@ -113,7 +152,7 @@ groups:
 
       - alert: AittaHintsRefused
         expr: increase(aitta_hint_refused_total[5m]) > 0
-        labels: { severity: critical }
+        labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has no space for hints"
           description: "Writes for unreachable nodes are being stored with fewer copies than intended. Bring those nodes back, free disk space, or raise aitta.hint.max-size."
@@ -136,7 +175,7 @@ groups:
       - alert: AittaWritesStopped
         expr: aitta_storage_writes_stopped == 1
         for: 1m
-        labels: { severity: critical }
+        labels: { severity: warning }
         annotations:
           summary: "Writes on {{ $labels.instance }} are blocked by compaction"
           description: "RocksDB compaction cannot keep up with the write load. Reduce the load, add nodes, or use a faster disk."

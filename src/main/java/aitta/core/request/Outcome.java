@@ -40,6 +40,13 @@ public sealed interface Outcome {
    */
   record QuorumNotMet(int required, int received, String detail, Effect effect, boolean isDiskFull)
       implements Outcome {
+    /** Part of the detail if long requests occupied the leader. Metrics recognize it. */
+    public static final String STILL_WORKING =
+        "was still working on this request or on earlier large ones at the timeout";
+
+    /** Part of the detail if a tenant's writes held too much memory. Metrics recognize it. */
+    public static final String GAVE_WAY = "this node needs the write's memory for other requests";
+
     /** What a failed write has done. Peers exchange the ordinals, so only append constants. */
     public enum Effect {
       /** The write may or may not take effect, now or later. */

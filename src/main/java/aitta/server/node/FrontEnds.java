@@ -109,7 +109,8 @@ public final class FrontEnds implements Part {
                 data.reservation(),
                 metrics::history),
             data.activity(),
-            metrics::ended);
+            metrics::ended,
+            metrics::failed);
     AdmissionQueue admission =
         new AdmissionQueue(
             new AdmissionQueue.Setup(
@@ -196,7 +197,8 @@ public final class FrontEnds implements Part {
             () -> data.store,
             real.administration(),
             Activity.of(settings.node().id().value(), settings.log().slowRequest()),
-            (request, outcome) -> {});
+            (request, outcome) -> {},
+            cause -> {});
     Stream<String> strong =
         store.configuredBuckets().stream()
             .filter(bucket -> store.properties(bucket).strong())

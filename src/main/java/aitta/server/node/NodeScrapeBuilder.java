@@ -14,6 +14,7 @@ import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.cluster.peer.message.RangeTransfer;
 import aitta.server.cluster.request.CoordinatorStatistics;
+import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.hint.HintStatistics;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RangeStatistics;
@@ -110,7 +111,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     replicas(data.wiring.local().router().statistics());
     scrub(data.scrubber().report(), data.scrubber().completedMillis());
     quotas(data.store.quotas());
-    repair(data.admin.repairs().own().join());
+    repair(data.admin.repairs().own().join(), data.wiring.repair().totals);
     rowCache(data.wiring.local().rowCache().statistics());
     transfers(data.wiring.repair().transfers(), data.store.throttling().handoff().bytesPerSecond());
     gauge(
@@ -349,15 +350,15 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         replicas.readyRanges() - replicas.caughtUpRanges());
   }
 
-  private void repair(List<RangeRepair> ranges) {
+  private void repair(List<RangeRepair> ranges, RepairScheduler.Totals totals) {
     counter(
         "aitta_antientropy_keys_compared",
         "Keys compared one by one between replicas",
-        ranges.stream().mapToLong(RangeRepair::keysCompared).sum());
+        totals.keysCompared().sum());
     counter(
         "aitta_antientropy_keys_repaired",
         "Keys repaired on a replica",
-        ranges.stream().mapToLong(RangeRepair::keysRepaired).sum());
+        totals.keysRepaired().sum());
     gauge(
         "aitta_antientropy_ranges_compared",
         "Ranges that this node has compared completely",

@@ -44,6 +44,7 @@ public final class RepairWiring {
   private final LocalReplicas replicas;
   final RepairRequestHandler answers;
   final OwnershipRequestHandler ownerAnswers;
+  final RepairScheduler.Totals totals = new RepairScheduler.Totals();
   private final ActorRef<RepairScheduler.Command> repairs;
   private final ComparedEpochs comparedEpochs = new ComparedEpochs();
   private final AtomicLong missingBytes = new AtomicLong();
@@ -76,7 +77,8 @@ public final class RepairWiring {
                     comparedEpochs,
                     predecessors,
                     sharedTransfers,
-                    limits.interval())),
+                    limits.interval(),
+                    totals)),
             "repairs",
             Props.empty());
     ActorRef<RecoverySupervisor.Command> recovery =

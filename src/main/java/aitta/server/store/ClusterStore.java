@@ -32,6 +32,7 @@ import aitta.server.store.quota.Quotas;
 import aitta.server.store.sharding.Deletions;
 import aitta.server.support.concurrent.Derived;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.metrics.FailureCause;
 import aitta.server.support.security.Principal;
 import aitta.server.support.throttle.Pace;
 import java.time.Duration;
@@ -41,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +75,7 @@ public final class ClusterStore implements Store {
   private final Administration administration;
   private final Activity activity;
   private final BiConsumer<Request, Outcome> onOutcome;
+  private final Consumer<FailureCause> onFailure;
   private final Supplier<Codecs> codecs;
 
   /**
@@ -80,18 +83,21 @@ public final class ClusterStore implements Store {
    *
    * @param services returns null until the node has joined a ring
    * @param onOutcome called with each completed client request, for metrics; must not block
+   * @param onFailure likewise, for each request, listing and new feed that has failed
    */
   public ClusterStore(
       NodeContext node,
       Supplier<@Nullable Services> services,
       Administration administration,
       Activity activity,
-      BiConsumer<Request, Outcome> onOutcome) {
+      BiConsumer<Request, Outcome> onOutcome,
+      Consumer<FailureCause> onFailure) {
     this.node = node;
     this.services = services;
     this.administration = administration;
     this.activity = activity;
     this.onOutcome = onOutcome;
+    this.onFailure = onFailure;
     this.codecs = new Derived<>(() -> node.view().get().secrets(), this::codecsOf);
   }
 
@@ -106,7 +112,7 @@ public final class ClusterStore implements Store {
       outcome =
           started
               .quotas()
-              .submit(request, scope.principal(), one -> started.engines().submit(one, scope));
+              .submit(request, scope.principal(), one -> run(started.engines(), one, scope));
     }
     return outcome.thenApply(
         result -> {
@@ -119,6 +125,26 @@ public final class ClusterStore implements Store {
           }
           return result;
         });
+  }
+
+  private CompletionStage<Outcome> run(Engines engines, Request request, RequestScope scope) {
+    Duration given = engines.timeLeft(request, scope);
+    return engines
+        .submit(request, scope)
+        .thenApply(
+            outcome -> {
+              boolean isOverdue = engines.timeLeft(request, scope).isNegative();
+              FailureCause cause = classifier().of(request, outcome, given, isOverdue);
+              if (cause != null) {
+                onFailure.accept(cause);
+              }
+              return outcome;
+            });
+  }
+
+  private FailureClassifier classifier() {
+    return new FailureClassifier(
+        node.settings().request().timeout(), node.view().get().knownRing().replicas());
   }
 
   private void sample(Request request, Outcome outcome, Supplier<ClientName> client) {
@@ -177,13 +203,24 @@ public final class ClusterStore implements Store {
             (outcome, failure) -> {
               if (outcome instanceof ListOutcome.Overloaded) {
                 started.throttling().load().onRefusal();
+              } else if (outcome instanceof ListOutcome.Incomplete) {
+                onFailure.accept(classifier().ofUnanswered(request.timeout()));
               }
             });
   }
 
   @Override
   public CompletionStage<FeedOutcome> follow(FeedRequest request, Tenant tenant) {
-    return services.get().feeds().follow(request, tenant);
+    return services
+        .get()
+        .feeds()
+        .follow(request, tenant)
+        .whenComplete(
+            (outcome, failure) -> {
+              if (outcome instanceof FeedOutcome.Incomplete) {
+                onFailure.accept(classifier().ofUnanswered(request.timeout()));
+              }
+            });
   }
 
   @Override

@@ -164,6 +164,12 @@ public final class Engines {
         .run(system);
   }
 
+  /** Returns what is left of a request's timeout, which is negative once it has passed. */
+  Duration timeLeft(Request request, RequestScope scope) {
+    long nowNanos = eventual.clock().nanos();
+    return request.timeout().minusNanos(nowNanos - scope.startNanos().orElse(nowNanos));
+  }
+
   /** Fixes the deadline now, so that a wait in an actor's mailbox cannot postpone it. */
   private RequestActor.Submit submission(
       Request request, RequestScope scope, ActorRef<Outcome> replyTo) {

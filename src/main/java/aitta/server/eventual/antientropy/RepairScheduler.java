@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -94,7 +95,15 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
       ComparedEpochs epochs,
       Predecessors predecessors,
       SharedTransfers transfers,
-      Duration interval) {}
+      Duration interval,
+      Totals totals) {}
+
+  /** The keys of all exchanges, including those of ranges that this node no longer holds. */
+  public record Totals(LongAdder keysCompared, LongAdder keysRepaired) {
+    public Totals() {
+      this(new LongAdder(), new LongAdder());
+    }
+  }
 
   /**
    * The number of intervals without a request from a range's scheduler (its steward) after which
@@ -237,6 +246,8 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
     }
     owned.ended(task);
     moving.ended(task);
+    setup.totals().keysCompared().add(ended.keysCompared());
+    setup.totals().keysRepaired().add(ended.keysRepaired());
     progress
         .computeIfAbsent(task.range(), range -> new RepairProgress())
         .ended(ended, shared.clock().millis());

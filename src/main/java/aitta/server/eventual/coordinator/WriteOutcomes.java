@@ -71,9 +71,8 @@ final class WriteOutcomes {
         received,
         String.format(
             "a write to range %s needs %s of its owners %s to store it on disk, but only %s have,"
-                + " and this node needs the write's memory for other requests; the write may still"
-                + " take effect: repeat it with the same context",
-            route.range(), required, route.owners(), received));
+                + " and %s; the write may still take effect: repeat it with the same context",
+            route.range(), required, route.owners(), received, Outcome.QuorumNotMet.GAVE_WAY));
   }
 
   /**

@@ -22,6 +22,8 @@ import aitta.server.store.Store;
 import aitta.server.store.activity.Activity;
 import aitta.server.support.config.TrustedProxies;
 import aitta.server.support.metrics.AdmissionRefusal;
+import aitta.server.support.metrics.FailureCause;
+import aitta.server.support.metrics.RefusalCause;
 import aitta.server.support.metrics.TokenUsage;
 import java.time.Duration;
 import java.util.List;
@@ -250,7 +252,11 @@ final class RequestHandler {
   private HttpResponse metered(ApiCall call, HttpResponse response) {
     TokenUsage.Counters usage =
         telemetry.tokenUsage().of(call.principal(), TokenUsage.Protocol.HTTP);
-    usage.answered(call.bodyBytes(), Problems.causeOf(response));
+    RefusalCause refusal = Problems.causeOf(response);
+    usage.answered(call.bodyBytes(), refusal);
+    if (refusal == RefusalCause.INTERNAL) {
+      telemetry.failed(FailureCause.INTERNAL);
+    }
     if (call.method().equals("HEAD")) {
       return response;
     }

@@ -8,6 +8,8 @@ import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.redis.RedisTraffic;
 import aitta.server.frontend.redis.command.CommandFamily;
+import aitta.server.support.metrics.FailingSeconds;
+import aitta.server.support.metrics.FailureCause;
 import aitta.server.support.metrics.MetricsHistory;
 import aitta.server.support.metrics.ScrapeBuilder;
 import aitta.server.support.metrics.TenantSeries;
@@ -46,6 +48,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
       Counter.builder("aitta.writes.dropped")
           .description("Writes that admission control refused before they started")
           .register(registry);
+  private final FailingSeconds failing = new FailingSeconds(System::nanoTime);
   private final MetricsHistory history = new MetricsHistory();
   private final Duration slowRequest;
   private final TokenUsage tokenUsage;
@@ -88,6 +91,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
     registry.getPrometheusRegistry().register((MultiCollector) () -> readings.get().build());
     registry.getPrometheusRegistry().register((MultiCollector) tokenUsage::collect);
     registry.getPrometheusRegistry().register((Collector) tokenUsage::collectAdmissionRefusals);
+    registry.getPrometheusRegistry().register((Collector) failing::collect);
   }
 
   /**
@@ -103,6 +107,11 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
   /** Counts a completed client request by its kind and outcome. */
   public void ended(Request request, Outcome outcome) {
     requests.ended(request, outcome);
+  }
+
+  @Override
+  public void failed(FailureCause cause) {
+    failing.add(cause);
   }
 
   @Override

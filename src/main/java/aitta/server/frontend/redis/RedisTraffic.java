@@ -8,6 +8,7 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.config.MemoryBudget;
 import aitta.server.support.memory.Accounts;
+import aitta.server.support.metrics.FailureCause;
 import aitta.server.support.metrics.TokenUsage;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -44,6 +45,9 @@ public final class RedisTraffic {
 
     /** Records a write that was refused without having started, because it was too late. */
     void droppedWrite();
+
+    /** Records a failure that the store does not classify. */
+    default void failed(FailureCause cause) {}
 
     /** Returns the counters of the token names. */
     default TokenUsage tokenUsage() {
@@ -246,6 +250,13 @@ public final class RedisTraffic {
     Result result = Result.DONE;
     if (reply instanceof Reply.Error error) {
       result = error.isFailure() ? Result.FAILED : Result.REFUSED;
+      // A script can return any text as its error.
+      boolean isGenuine =
+          error.isFailure() || (command != null && !command.name().startsWith("EVAL"));
+      if (isGenuine
+          && CommandStatistics.ErrorCause.of(error) == CommandStatistics.ErrorCause.INTERNAL) {
+        meter.failed(FailureCause.INTERNAL);
+      }
     }
     if (nanos >= 0) {
       meter.ended(command == null ? CommandFamily.OTHER : command.family(), result, nanos);

@@ -400,7 +400,8 @@ final class LeaderCoordinator implements Coordinator {
               + asked
               + " of range "
               + route.range()
-              + " was still working on this request or on earlier large ones at the timeout";
+              + " "
+              + Outcome.QuorumNotMet.STILL_WORKING;
       return request.isRead()
           ? new Outcome.Busy(why)
           : new Outcome.QuorumNotMet(route.quorum(true), 0, why + "; it may have been done");

@@ -316,7 +316,8 @@ class RecoverySupervisorTest {
                     new ComparedEpochs(),
                     new Predecessors(() -> true),
                     cluster.transfers(),
-                    Duration.ofHours(1))));
+                    Duration.ofHours(1),
+ new RepairScheduler.Totals())));
     return cluster.spawn(
         RecoverySupervisor.create(
             own.shared(),

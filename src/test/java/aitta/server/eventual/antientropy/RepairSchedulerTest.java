@@ -33,6 +33,7 @@ class RepairSchedulerTest {
   private static final NodeId N2 = new NodeId("n2");
   private final ExchangingCluster cluster = new ExchangingCluster(3);
   private final SharedTransfers transfers = cluster.transfers();
+  private final RepairScheduler.Totals totals = new RepairScheduler.Totals();
 
   @AfterEach
   void close() {
@@ -129,6 +130,7 @@ class RepairSchedulerTest {
     await().until(() -> compared("n3") >= 3);
     await().until(() -> report(scheduler).inSync());
     assertThat(report(scheduler).keysRepaired()).isEqualTo(2);
+    assertThat(totals.keysRepaired().sum()).isEqualTo(2);
     assertThat(report(scheduler).keysCompared()).isEqualTo(compared);
   }
 
@@ -288,6 +290,7 @@ class RepairSchedulerTest {
             new ComparedEpochs(),
             new Predecessors(() -> true),
             transfers,
-            INTERVAL));
+            INTERVAL,
+            totals));
   }
 }

@@ -47,12 +47,15 @@ class MonitoringFilesTest {
     List<String> used = new ArrayList<>();
     JsonNode groups = Json.MAPPER.valueToTree(new Yaml().load(read("monitoring/alerts.yml")));
     for (JsonNode rule : groups.at("/groups/0/rules")) {
+      used.add(rule.path("expr").asText());
+      if (rule.has("record")) {
+        continue;
+      }
       assertThat(rule.path("alert").asText()).startsWith("Aitta");
       assertThat(read("monitoring/alerts-test.yml")).contains("alertname=" + rule.path("alert"));
       assertThat(rule.at("/annotations/summary").asText()).isNotEmpty();
       assertThat(rule.at("/annotations/description").asText()).isNotEmpty();
       assertThat(rule.at("/labels/severity").asText()).isIn("warning", "critical");
-      used.add(rule.path("expr").asText());
     }
     assertThat(used).hasSizeGreaterThan(10);
     assertThat(used).allSatisfy(MonitoringFilesTest::usesExistingMetrics);
@@ -101,7 +104,7 @@ class MonitoringFilesTest {
   private static void usesExistingMetrics(String expression) {
     Set<String> known = known();
     Set<String> used =
-        Pattern.compile("\\baitta_[a-z0-9_]+")
+        Pattern.compile("(?<![\\w:])aitta_[a-z0-9_]+")
             .matcher(expression)
             .results()
             .map(found -> found.group().replaceFirst("(_bucket|_count|_sum)$", ""))

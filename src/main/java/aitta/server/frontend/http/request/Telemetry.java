@@ -1,5 +1,6 @@
 package aitta.server.frontend.http.request;
 
+import aitta.server.support.metrics.FailureCause;
 import aitta.server.support.metrics.TokenUsage;
 import aitta.server.support.security.Principal;
 import java.time.Duration;
@@ -38,6 +39,9 @@ public interface Telemetry {
 
   /** Records a write that was refused without having started, because it was too late. */
   void droppedWrite();
+
+  /** Records a failure that the store does not classify. */
+  default void failed(FailureCause cause) {}
 
   /**
    * Renders the metrics that a client may see in the Prometheus text format, version 0.0.4.
