@@ -148,8 +148,10 @@ class MonitoringIT {
         BooleanSupplier isRefused =
             () -> isProblem(http.put(strong, "1"), "busy") && isProblem(http.get(strong), "busy");
         recordOnce(isRefused).repeat(FAULT).assertFires(folder, "AittaRangeBusy busy");
+        recordOnce(() -> http.get(Paths.bucket("redis-0") + "/keys").status() == 503)
+            .repeat(FAULT)
+            .assertFires(folder, "AittaRangeBusy busy");
         Recording late = new Recording(this::scrape);
-        http.get(Paths.bucket("redis-0") + "/keys?timeout=60s").expect(200);
         assertThat(other.ask("SCRIPT", "KILL")).isEqualTo("+OK");
         assertThat(script.read()).startsWith("-");
         late.repeat(FAULT).assertFires(folder, "AittaRangeBusy busy");
@@ -255,7 +257,9 @@ class MonitoringIT {
 
   private synchronized void lint() throws IOException {
     for (Scrape scrape : latest.values()) {
-      Path file = Files.writeString(folder.resolve("metrics.txt"), scrape.text());
+      // These two of Micrometer's names break the conventions, but JVM dashboards rely on them.
+      String text = scrape.text().replaceAll(".*(process_cpu_time_ns|system_cpu_count).*\n", "");
+      Path file = Files.writeString(folder.resolve("metrics.txt"), text);
       ChildProcesses.run(List.of("sh", "-c", "promtool check metrics < \"$0\"", file.toString()));
     }
   }

@@ -123,8 +123,7 @@ final class Recording {
     for (String alert : expected) {
       alerts.add(Map.of("labels", "{alert=\"" + alert.replace(" ", "") + "\"}", "value", 1));
     }
-    String named =
-        "label_join(%s, 'alert', '', 'alertname', 'kind', 'cause')";
+    String named = "label_join(%s, 'alert', '', 'alertname', 'kind', 'cause')";
     Map<String, Object> check =
         Map.of(
             "expr", "max by (alert) (" + named.formatted(fired) + ")",

@@ -142,6 +142,10 @@ public final class ClusterStore implements Store {
             });
   }
 
+  private void countIncomplete(Duration timeout, boolean isStrong) {
+    onFailure.accept(classifier().ofIncomplete(timeout, isStrong && reachesQuorums()));
+  }
+
   private FailureClassifier classifier() {
     return new FailureClassifier(
         node.settings().request().timeout(), node.view().get().knownRing().replicas());
@@ -204,7 +208,8 @@ public final class ClusterStore implements Store {
               if (outcome instanceof ListOutcome.Overloaded) {
                 started.throttling().load().onRefusal();
               } else if (outcome instanceof ListOutcome.Incomplete) {
-                onFailure.accept(classifier().ofUnanswered(request.timeout()));
+                String bucket = request.bucket();
+                countIncomplete(request.timeout(), bucket != null && properties(bucket).strong());
               }
             });
   }
@@ -218,7 +223,7 @@ public final class ClusterStore implements Store {
         .whenComplete(
             (outcome, failure) -> {
               if (outcome instanceof FeedOutcome.Incomplete) {
-                onFailure.accept(classifier().ofUnanswered(request.timeout()));
+                countIncomplete(request.timeout(), request.strong());
               }
             });
   }

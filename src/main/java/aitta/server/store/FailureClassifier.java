@@ -45,8 +45,18 @@ record FailureClassifier(Duration defaultTimeout, int replicas) {
     return hasWaited || outcome instanceof Outcome.Busy ? FailureCause.BUSY : null;
   }
 
-  /** Returns the cause for a request to which too few replicas responded in the given time. */
-  FailureCause ofUnanswered(Duration given) {
+  /**
+   * Returns why a listing or a new feed is incomplete. A busy leader refuses these without a
+   * reason, so a leader that can be expected to exist is presumed to be busy.
+   *
+   * @param expectsLeaders whether the bucket is strong, and this node reaches majorities
+   */
+  FailureCause ofIncomplete(Duration given, boolean expectsLeaders) {
+    FailureCause cause = ofUnanswered(given);
+    return expectsLeaders && cause == FailureCause.UNAVAILABLE ? FailureCause.BUSY : cause;
+  }
+
+  private FailureCause ofUnanswered(Duration given) {
     return given.multipliedBy(2).compareTo(defaultTimeout) < 0
         ? FailureCause.DEMANDING
         : FailureCause.UNAVAILABLE;

@@ -12,7 +12,8 @@ class ClusterStoreTest {
   /** The Redis command INFO lists the databases, and is answered before the node is ready. */
   @Test
   void listingIsIncompleteWhileTheNodeStarts() {
-    Store starting = new ClusterStore(null, () -> null, null, null, (request, outcome) -> {}, cause -> {});
+    Store starting =
+        new ClusterStore(null, () -> null, null, null, (request, outcome) -> {}, cause -> {});
     ListRequest buckets =
         new ListRequest(ListRequest.Show.BUCKETS, "a", "b", 1, 1024, false, Duration.ofSeconds(1));
     assertThat(starting.list(buckets, Tenant.SYSTEM).toCompletableFuture().join())

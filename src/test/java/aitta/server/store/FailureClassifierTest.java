@@ -74,6 +74,14 @@ class FailureClassifierTest {
   }
 
   @Test
+  void incompleteListingIsBusyOnlyIfItNeedsLeadersThatShouldExist() {
+    assertThat(classifier.ofIncomplete(USUAL, true)).isEqualTo(FailureCause.BUSY);
+    assertThat(classifier.ofIncomplete(USUAL, false)).isEqualTo(FailureCause.UNAVAILABLE);
+    assertThat(classifier.ofIncomplete(Duration.ofMillis(2), true))
+        .isEqualTo(FailureCause.DEMANDING);
+  }
+
+  @Test
   void blockingCommandIsNeverLate() {
     Request.Waiter waiter = new Request.Waiter(1, 1, Request.Waiter.FOR_EVER);
     Request pop = new Request.RunCommands(KEY, new byte[0], false, USUAL, waiter);

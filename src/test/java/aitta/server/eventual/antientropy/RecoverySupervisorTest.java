@@ -317,7 +317,7 @@ class RecoverySupervisorTest {
                     new Predecessors(() -> true),
                     cluster.transfers(),
                     Duration.ofHours(1),
- new RepairScheduler.Totals())));
+                    new RepairScheduler.Totals())));
     return cluster.spawn(
         RecoverySupervisor.create(
             own.shared(),
