@@ -48,6 +48,7 @@ class MonitoringIT {
 
   private static final String DOWN = "AittaNodeDown";
   private static final String UNREACHABLE = "AittaCritical unreachable";
+  private static final String DEMANDING = "AittaRequestsTooDemanding demanding";
 
   @TempDir Path folder;
   private final List<TestNode> targets = new CopyOnWriteArrayList<>();
@@ -135,12 +136,18 @@ class MonitoringIT {
       http.put(strong + "?timeout=60s", "0").expect(204);
       awaitSettled();
 
-      Recording burst = new Recording(this::scrape);
+      Recording once = new Recording(this::scrape);
+      Recording always = new Recording(this::scrape);
+      boolean hasFailed = false; // A fast machine may serve the whole burst.
       for (int i = 0; i < 100; i++) {
-        http.put(Paths.key("day", "hasty-" + i) + "?timeout=2ms", "v".repeat(100_000));
+        String key = Paths.key("day", "hasty-" + i);
+        hasFailed |= http.put(key + "?timeout=2ms", "v".repeat(100_000)).status() == 503;
       }
       awaitSettled();
-      burst.hold(LONG).assertFires(folder);
+      once.hold(LONG).assertFires(folder);
+      always
+          .repeat(FAULT)
+          .assertFires(folder, hasFailed ? new String[] {DEMANDING} : new String[0]);
 
       try (RespClient script = first.redis();
           RespClient other = cluster.node(1).redis()) {
@@ -161,7 +168,7 @@ class MonitoringIT {
       new Recording(this::scrape).hold(FAULT).assertFires(folder, DOWN, UNREACHABLE);
       recordOnce(() -> http.put(eventual + "?w=all", "1").status() == 503)
           .repeat(FAULT)
-          .assertFires(folder, DOWN, UNREACHABLE, "AittaRequestsTooDemanding demanding");
+          .assertFires(folder, DOWN, UNREACHABLE, DEMANDING);
 
       kill(cluster.node(1), first);
       try (RespClient redis = first.redis()) {

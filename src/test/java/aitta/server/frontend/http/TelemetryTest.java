@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import aitta.server.cluster.request.RequestTrace;
 import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.frontend.http.request.Telemetry;
+import aitta.server.support.metrics.FailureCause;
 import aitta.server.support.security.Principal;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -55,6 +56,14 @@ class TelemetryTest {
     running.send("PATCH /v1/buckets/b/keys/k");
     assertThat(counted)
         .containsExactly("READ 404", "DELETE 204", "HEALTH 200", "OTHER 404", "OTHER 405");
+  }
+
+  @Test
+  void internalErrorCountsAsAFailure() throws IOException {
+    start();
+    running.backend.script = request -> CompletableFuture.failedFuture(new RuntimeException("bug"));
+    running.send(KEY);
+    assertThat(counted).containsExactly("INTERNAL", "READ 500");
   }
 
   @Test
@@ -168,6 +177,11 @@ class TelemetryTest {
               public void answered(RequestKind kind, int status, long nanos) {
                 assertThat(nanos).isPositive();
                 counted.add(kind + " " + status);
+              }
+
+              @Override
+              public void failed(FailureCause cause) {
+                counted.add(cause.name());
               }
 
               @Override

@@ -233,6 +233,18 @@ class CommandsTest {
   }
 
   @Test
+  void internalErrorCountsAsAFailureUnlessAScriptHasForgedIt() {
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("EVAL", "return {err='ERR internal error'}", "0"))
+          .startsWith("-ERR internal error");
+      assertThat(REDIS.failures).hasValue(0);
+    }
+    answerWith(new Outcome.Failed("a bug"));
+    assertThat(askConcurrently("GET a")).containsOnly("-ERR internal error: a bug");
+    assertThat(BRIEF_RETRIES.failures).hasValue(1);
+  }
+
+  @Test
   void retryableErrorsAreReturnedOnlyIfTheCommandHadNoEffect() {
     String[] commands = {"GET a", "HGETALL a", "SET a 1", "INCR a"};
     answerWith(new Outcome.QuorumNotMet(2, 1, "too few"));

@@ -11,6 +11,7 @@ import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.support.config.Settings;
 import aitta.server.support.memory.Accounts;
+import aitta.server.support.metrics.FailureCause;
 import aitta.server.support.security.Protection;
 import aitta.testing.TestLimits;
 import java.io.IOException;
@@ -48,6 +49,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   final RedisTraffic traffic;
   final AdmissionQueue admission;
   final AtomicInteger droppedWrites = new AtomicInteger();
+  final AtomicInteger failures = new AtomicInteger();
 
   /** The time since the start of a simulated pause, from which the server has just resumed. */
   volatile Duration unseen = Duration.ZERO;
@@ -123,6 +125,11 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
               public void droppedWrite() {
                 droppedWrites.incrementAndGet();
               }
+
+              @Override
+              public void failed(FailureCause cause) {
+                failures.incrementAndGet();
+              }
             });
     admission =
         new AdmissionQueue(
@@ -174,6 +181,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
     backend.reset();
     store.clear();
     droppedWrites.set(0);
+    failures.set(0);
     unseen = Duration.ZERO;
     isSaturated = false;
     store.noticeListener = notices -> channels.of(0).tell(notices, () -> {});
