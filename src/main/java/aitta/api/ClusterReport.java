@@ -95,6 +95,9 @@ public record ClusterReport(
    * @param freeBytes the free space on the node's disk; null if {@code usedBytes} is
    * @param region the node's region in the replication plan; null if no region matches its zone
    * @param lastScrub when the node last completed a scrub, in RFC 3339 format, or null
+   * @param phase {@code starting}, {@code warming-up}, {@code serving}, {@code disk-slow}, {@code
+   *     draining} or {@code stopping}; null if the node is unreachable, and before release 2.2.0
+   * @param states whatever changes the node's behaviour at present; empty if {@code phase} is null
    */
   public record Node(
       String id,
@@ -117,11 +120,25 @@ public record ClusterReport(
       @Nullable Long usedBytes,
       @Nullable Long freeBytes,
       @Nullable String region,
-      @Nullable String lastScrub) {
+      @Nullable String lastScrub,
+      @Nullable String phase,
+      List<State> states) {
     public Node {
       hintsFor = Collections.unmodifiableMap(new TreeMap<>(hintsFor)); // Sort by node id.
+      states = states == null ? List.of() : List.copyOf(states);
     }
   }
+
+  /**
+   * A state that changes what a node does. If it lasts too long, it raises an {@link Alert} whose
+   * kind is its name.
+   *
+   * @param name a stable name such as {@code stop-reserved}; later releases may add names
+   * @param seconds how long the state has lasted; 0 if that is unknown
+   * @param detail the rest of a sentence that begins with the node's id. Every client may read it,
+   *     so it names no token, bucket, backup or key.
+   */
+  public record State(String name, long seconds, String detail) {}
 
   /**
    * A range that is moving to another node.

@@ -2,6 +2,7 @@
 // message is {level: bad | warn | well, text}.
 
 import { count, list, many } from './format.js';
+import { phaseFindings } from './states.js';
 
 /** Returns a message for each of the cluster's alerts whose kind starts with `prefix`. */
 export function alerts(cluster, prefix = '') {
@@ -16,6 +17,7 @@ export function findings(cluster, repair) {
   if (moving.length > 0) {
     found.push(warn(`${list(moving.map((node) => `${node.id} is ${node.status}`))}.`));
   }
+  found.push(...phaseFindings(cluster));
   const hints = hintsByTarget(cluster);
   if (hints.size > 0) {
     const each = [...hints].map(([target, amount]) => `${count(amount)} for ${target}`);

@@ -5,6 +5,7 @@ import { ago, bytes, count, figure, many } from './format.js';
 import { depart } from './departure.js';
 import { repairOf } from './health.js';
 import * as palette from './palette.js';
+import { stateMarks } from './states.js';
 import { checkStop } from './stop-check.js';
 
 const COLUMNS = ['Node', 'Status', 'Keys', 'Values', 'Ranges', 'Hints held', 'Condition', ''];
@@ -49,7 +50,7 @@ export class NodeTable {
       if (node.status !== 'unreachable') {
         this.#seen.set(node.id, at.cluster);
       }
-      condition(cells[6], node, differing.get(node.id) ?? 0, this.#seen.get(node.id));
+      condition(cells[6], node, stateMarks(cluster, node), differing.get(node.id) ?? 0, this.#seen.get(node.id));
       row.actions.hidden = !canLeave;
       row.stop.hidden = node.status === 'unreachable' || node.status === 'removed';
       row.leave.hidden = node.status !== 'up' && node.status !== 'joining';
@@ -105,24 +106,18 @@ function link(element, href, node) {
   }
 }
 
-function condition(cell, node, differing, seen) {
-  const marks = [];
-  if (node.diskFull) {
-    marks.push(['bad', 'disk full']);
-  }
-  if (node.catchingUp > 0) {
-    marks.push(['warn', `catching up: ${many(node.catchingUp, 'range')}`]);
-  }
+function condition(cell, node, marks, differing, seen) {
   if (differing > 0) {
     marks.push(['warn', `${many(differing, 'range')} out of sync`]);
   }
   const statusMarks = node.status === 'unreachable'
     ? [['plain', seen ? `last seen ${ago(seen)}` : 'not seen since this page was opened']]
     : marks.length === 0 ? [['plain', 'caught up']] : marks;
-  const text = statusMarks.map(([level, mark]) => level + mark).join('|');
+  const text = statusMarks.join('|');
   if (cell.renderedText !== text) {
     cell.renderedText = text;
-    put(cell, statusMarks.map(([level, mark]) => h('span', { class: `mark ${level}` }, mark)));
+    put(cell, statusMarks.map(([level, mark, detail]) =>
+      h('span', { class: `mark ${level}` }, mark, detail ? h('span', { class: 'note' }, detail) : null)));
   }
 }
 

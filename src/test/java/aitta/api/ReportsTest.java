@@ -48,7 +48,9 @@ class ReportsTest {
                     30L,
                     40L,
                     "a",
-                    "then")),
+                    "then",
+                    "draining",
+                    List.of(new ClusterReport.State("draining", 3, "is draining")))),
             List.of(new ClusterReport.Transfer(5, "n1", "n2", 1, 2, 3, null)),
             List.of(new HeldUpBy("n3", HeldUpBy.Reason.DISK_FULL, 4)),
             List.of("n2"),
@@ -63,7 +65,8 @@ class ReportsTest {
                 + "\"version\":\"1.0.0\",\"commit\":\"0123456789ab\",\"rangesOwned\":43,"
                 + "\"keys\":10,\"bytes\":20,\"hintsHeld\":17,\"hintsFor\":{\"n2\":17,\"n3\":2},"
                 + "\"catchingUp\":1,\"diskFull\":true,\"setAside\":2,"
-                + "\"start\":\"data/cluster/start-n1\",\"usedBytes\":30,\"freeBytes\":40,\"region\":\"a\",\"lastScrub\":\"then\"}"
+                + "\"start\":\"data/cluster/start-n1\",\"usedBytes\":30,\"freeBytes\":40,\"region\":\"a\",\"lastScrub\":\"then\","
+                + "\"phase\":\"draining\",\"states\":[{\"name\":\"draining\",\"seconds\":3,\"detail\":\"is draining\"}]}"
                 + "],\"transfers\":[{\"range\":5,"
                 + "\"from\":\"n1\",\"to\":\"n2\",\"bytesDone\":1,\"bytesTotal\":2,"
                 + "\"bytesPerSecond\":3,\"etaSeconds\":null}],\"heldUpBy\":[{\"node\":\"n3\","

@@ -10,8 +10,8 @@ import java.util.List;
  */
 public final class Table {
   private static final int LOOK_AHEAD = 500;
-  private static final int WIDEST = 48;
-  private static final String GAP = "  ";
+  static final int WIDEST = 48;
+  static final String GAP = "  ";
 
   private final PrintStream out;
   private final List<String> heading;

@@ -22,6 +22,7 @@ import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.control.DiskWatch;
 import aitta.server.cluster.control.PhaseExchange;
+import aitta.server.cluster.control.Topic;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
@@ -65,6 +66,7 @@ import aitta.server.store.admin.NodeReports;
 import aitta.server.store.admin.RepairReports;
 import aitta.server.store.admin.ReplicaReports;
 import aitta.server.store.admin.Rollbacks;
+import aitta.server.store.admin.StateReports;
 import aitta.server.store.admin.StopReservation;
 import aitta.server.store.feed.FeedService;
 import aitta.server.store.listing.ListingService;
@@ -133,6 +135,7 @@ final class DataWiring {
   final Channels channels;
   final EngineWiring wiring;
   final StartupReplay replay;
+  final ControlPlane control;
   final Drain drain;
   final UsageMeter usageMeter;
   final UsageExchange usage;
@@ -145,11 +148,11 @@ final class DataWiring {
   private final NodeContext node;
   private final Settings settings;
   private final NodeStorage storage;
-  private final ControlPlane control;
   private final NodeReports reports;
   private final TransferRates throttling;
   private final RaftTables logTables;
   private final RaftSizes logSizes;
+  private volatile Runnable onOwnPhase = () -> {};
 
   /**
    * Creates and connects the components.
@@ -210,23 +213,41 @@ final class DataWiring {
     watchDisks(node.directory().path());
 
     PhaseExchange phases = new PhaseExchange(shared.peers(), control, this::onPhaseChanged);
-    reports.usePhases(shared.peers().phases()::of);
+    control.on(
+        StateReports.TOPIC,
+        announcement -> {
+          reports.states().put(announcement);
+          return CompletableFuture.completedStage(Topic.Empty.INSTANCE);
+        });
     // The inboxes open last, because requests from peers may arrive at once.
     serve(peerRequests);
     openInboxes(network, relays);
-    metadata.watch(phases::viewChanged);
+    metadata.watch(
+        view -> {
+          phases.viewChanged(view);
+          observePhases();
+        });
     Supervision.every(
         system, DispatcherSelector.defaultDispatcher(), PhaseExchange.INTERVAL, phases::tick);
   }
 
   private void onPhaseChanged(NodeId id) {
     wiring.logs().wakeAll();
+    observePhases();
     Phase phase = shared.peers().phases().of(id);
-    if (phase == Phase.SLOW_DISK) {
+    if (id.equals(shared.self())) {
+      system.executionContext().execute(onOwnPhase); // The caller may hold a lock.
+    } else if (phase == Phase.SLOW_DISK) {
       LOG.warn("Node {} {}", id, phase.description());
-    } else if (id.equals(shared.self())) {
-      LOG.info("This node {}", phase.description());
     }
+  }
+
+  synchronized void observePhases() {
+    reports.states().observe(node.view().get(), shared.peers().phases()::of);
+  }
+
+  void whenOwnPhaseChanges(Runnable listener) {
+    onOwnPhase = listener;
   }
 
   private Relays createRelays(ArteryTransport transport, NodeClock clock) {

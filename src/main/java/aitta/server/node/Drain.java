@@ -8,6 +8,7 @@ import aitta.server.cluster.peer.SharedContext;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,7 @@ public final class Drain {
   private boolean isStopping;
   private long sinceNanos;
   private OptionalLong transfersSinceNanos = OptionalLong.empty(); // when the wait for them began
+  private volatile @Nullable String awaited;
 
   public Drain(SharedContext shared, Duration time, Duration transferTime) {
     this.shared = shared;
@@ -51,6 +53,7 @@ public final class Drain {
     if (phases.own() != Phase.DRAINING) {
       sinceNanos = shared.clock().nanos();
       transfersSinceNanos = OptionalLong.empty();
+      awaited = null;
     }
     phases.setOwn(
         Phase.DRAINING,
@@ -69,16 +72,23 @@ public final class Drain {
     Duration waited = Duration.ofNanos(now - since);
     long count = transfers.applyAsLong(waited);
     if (count == 0) {
+      awaited = null;
       return true;
     } else if (waited.compareTo(transferTime) >= 0) {
       LOG.warn(
           "Stopping although {} transfers are unfinished. To wait longer, raise AITTA_DRAIN_TRANSFER_TIME.",
           count);
+      awaited = null;
       return true;
     } else if (isFirst) {
-      LOG.info("Waiting up to {} s for {} transfers to finish", transferTime.toSeconds(), count);
+      awaited = "waits up to %d s for %d transfers".formatted(transferTime.toSeconds(), count);
     }
     return false;
+  }
+
+  /** Describes the wait for transfers as it began, or returns null outside that wait. */
+  @Nullable String awaitedTransfers() {
+    return awaited;
   }
 
   /** Returns whether the time is up, or no other node could take the clients. */

@@ -98,19 +98,6 @@ public final class FrontEnds implements Part {
             System::nanoTime);
     ActorSystem<?> system = guardian.getSystem();
     DataPlane data = dataPlane.get();
-    Store store =
-        new ClusterStore(
-            node,
-            data.onceStarted(all -> all.store),
-            new ClusterAdministration(
-                system,
-                node,
-                data.onceStarted(all -> all.admin),
-                data.reservation(),
-                metrics::history),
-            data.activity(),
-            metrics::ended,
-            metrics::failed);
     AdmissionQueue admission =
         new AdmissionQueue(
             new AdmissionQueue.Setup(
@@ -120,9 +107,30 @@ public final class FrontEnds implements Part {
                 data.load()::isSaturated,
                 metrics.tokenUsage()::notAdmitted,
                 httpSettings.maxRequests()));
+    StateWatch states = new StateWatch(node, data, admission);
+    Supervision.every(
+        system, DispatcherSelector.defaultDispatcher(), StateWatch.INTERVAL, states::update);
+    Store store =
+        new ClusterStore(
+            node,
+            data.onceStarted(all -> all.store),
+            new ClusterAdministration(
+                system,
+                node,
+                data.onceStarted(all -> all.admin),
+                data.reservation(),
+                metrics::history,
+                states::update),
+            data.activity(),
+            metrics::ended,
+            metrics::failed);
     data.opened()
         .thenAcceptAsync(
-            actors -> warmUp(system, node, actors, store, httpSettings, admission),
+            actors -> {
+              actors.whenOwnPhaseChanges(states::update);
+              states.update();
+              warmUp(system, node, actors, store, httpSettings, admission);
+            },
             system.executionContext());
     data.opened().thenAccept(actors -> actors.drain.waitFor(this::transfers));
     credentials.whenTokensChange(
@@ -157,6 +165,7 @@ public final class FrontEnds implements Part {
                           Objects.requireNonNull(http),
                           Objects.requireNonNull(redis),
                           admission.statistics(),
+                          states.update(),
                           system,
                           data),
                   system.dispatchers().lookup(DispatcherSelector.blocking()));

@@ -295,7 +295,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
       return this;
     }
     stopping = true;
-    become(Readiness.not("stopping"));
+    become(Readiness.STOPPING);
     node.membership().tell(Membership.Stopping.INSTANCE);
     CompletionStage<Done> dataPlaneStopped =
         bounded(wiring.front().stop(), FRONT_END_STOP_TIMEOUT, "front end")

@@ -1,5 +1,6 @@
 package aitta.server.node;
 
+import aitta.api.Alert;
 import aitta.api.ClusterReport;
 import aitta.api.ScrubReport;
 import aitta.core.fairness.ShareStatistics;
@@ -30,6 +31,7 @@ import aitta.server.persistence.state.StateStatistics;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.StorageException;
+import aitta.server.store.admin.NodeState;
 import aitta.server.store.admin.Reports;
 import aitta.server.store.feed.FeedStatistics;
 import aitta.server.store.quota.Quotas;
@@ -60,10 +62,12 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
       HttpServer edge,
       RedisPorts redis,
       AdmissionQueue.Statistics admission,
+      List<ClusterReport.State> states,
       ActorSystem<?> system,
       DataPlane data) {
     ClusterView view = node.view().get();
     gauge("aitta_node_ready", "1 while the node serves requests", node.readiness().get().ready());
+    states(states);
     gauge("aitta_http_open_requests", "Requests in progress", edge.open());
     gauge(
         "aitta_http_body_bytes", "Request and response bodies in memory, bytes", edge.bodyBytes());
@@ -86,19 +90,31 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "aitta_clock_not_adopted",
         "Timestamps ignored because they were too far ahead",
         data.clock().notAdopted());
+    List<Alert> alerts = NodeState.alerts(view.self().value(), states);
     if (data.actors() != null) {
       actors(data.actors(), data.actors().admin.reports().of(view.self()), view.peers().keySet());
-      flags(
-          "aitta_alerts",
-          "1 for each condition in the cluster that needs an operator",
-          Reports.cluster(node.view().get(), data.actors().admin.reports(), Map.of())
-              .alerts()
-              .stream()
-              .map(
-                  one ->
-                      Labels.of(
-                          "kind", one.kind(), "severity", one.severity(), "node_id", one.node())));
+      alerts = Reports.cluster(node.view().get(), data.actors().admin.reports(), Map.of()).alerts();
     }
+    flags(
+        "aitta_alerts",
+        "1 for each condition in the cluster that needs an operator",
+        alerts.stream()
+            .map(
+                one ->
+                    Labels.of(
+                        "kind", one.kind(), "severity", one.severity(), "node_id", one.node())));
+  }
+
+  private void states(List<ClusterReport.State> own) {
+    Map<String, Long> phases = new TreeMap<>(Map.of(NodeState.SERVING, 0L));
+    NodeState.PHASES.forEach(phase -> phases.put(phase.label(), 0L));
+    phases.put(NodeState.phaseOf(own), 1L);
+    gauges("aitta_node_phase", "1 for the phase that this node is in", "phase", phases);
+    Map<String, Long> states = new TreeMap<>();
+    for (NodeState state : NodeState.values()) {
+      states.put(state.label(), state.isAmong(own) ? 1L : 0L);
+    }
+    gauges("aitta_node_state", "1 for each state that this node is in", "state", states);
   }
 
   private void actors(DataWiring data, NodeReport own, Set<NodeId> members) {

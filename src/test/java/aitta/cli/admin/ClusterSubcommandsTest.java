@@ -2,6 +2,7 @@ package aitta.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.Alert;
 import aitta.api.ClusterReport;
 import aitta.api.MovePlan;
 import aitta.api.RepairReport;
@@ -22,10 +23,14 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the subcommands import, bucket, status, ring, locate, explain, repair, leave, remove and
@@ -128,7 +133,7 @@ class ClusterSubcommandsTest {
         .containsPattern("n2 .* 1.1.0 +abc1")
         .containsPattern("n3 .* 1.2.0 +abc2");
     assertThat(aitta.run("status -o raw")).isZero();
-    assertThat(aitta.out().lines()).hasSize(3).allMatch(line -> line.split("\t").length == 17);
+    assertThat(aitta.out().lines()).hasSize(3).allMatch(line -> line.split("\t").length == 19);
     assertThat(aitta.run("status -o json")).isZero();
     assertThat(Json.MAPPER.readValue(aitta.out(), ClusterReport.class).nodes()).hasSize(3);
   }
@@ -166,7 +171,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void statusCommandShowsFullDisksAndTheHintedHandoffBacklogPerNode() {
+  void statusCommandShowsDiskUsageAndTheHintedHandoffBacklogPerNode() {
     cluster.intercept(
         request ->
             ScriptedResponse.json(
@@ -177,9 +182,66 @@ class ClusterSubcommandsTest {
                     + "\"usedBytes\":2048,\"freeBytes\":512}],\"transfers\":[],\"heldUpBy\":[]}"));
     aitta.run("status");
     assertThat(aitta.out())
-        .containsPattern(
-            "DISK +HTTP +VERSION +COMMIT +USED +FREE +REGION +LAST-SCRUB\n"
-                + "n1 .* 7 for n2, 2 for n3 .* full +here .* 2.0 KiB +512 B");
+        .containsPattern("USED +FREE\nn1 .* 2.0 KiB +512 B")
+        .contains("n1: holds hints (7 for n2, 2 for n3)");
+    aitta.run("status -o raw");
+    assertThat(aitta.out()).contains("\t9\t0\tfull\there\t");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 20, 48, 49, 64})
+  void statusFitsInto100ColumnsAndOmitsNothing(int nameLength) {
+    String id = "n".repeat(nameLength);
+    String zone = "z".repeat(nameLength);
+    String http = "[2001:0db8:85a3:1111:2222:8a2e:0370:7334]:18080";
+    long large = 999_999_999_999L;
+    String ranges = IntStream.range(0, 200).boxed().toList().toString();
+    ClusterReport.State state = new ClusterReport.State("draining", 75, "is draining " + ranges);
+    ClusterReport.Node node =
+        new ClusterReport.Node(
+            id,
+            http,
+            http,
+            zone,
+            0.125,
+            ClusterReport.Status.UNREACHABLE,
+            "2.2.0-SNAPSHOT",
+            "0123456789ab-dirty",
+            4096,
+            large,
+            large,
+            large,
+            Map.of(id, large),
+            4096,
+            true,
+            0,
+            null,
+            large,
+            large,
+            zone,
+            "2027-01-05T12:00:00Z",
+            "warming-up",
+            List.of(state));
+    ClusterReport report =
+        new ClusterReport(
+            id,
+            3,
+            4096,
+            large,
+            List.of(node, node),
+            List.of(new ClusterReport.Transfer(4095, id, id, large, large, large, large)),
+            List.of(),
+            List.of(),
+            zone + "=3",
+            List.of(Alert.critical("any", id, ranges + " " + "/path".repeat(50))),
+            new ClusterReport.Upgrade(4, 5, List.of(id, id, id)));
+    cluster.intercept(request -> ScriptedResponse.json(200, Json.text(report)));
+
+    assertThat(aitta.run("status")).isZero();
+    assertThat(aitta.out().lines()).allSatisfy(line -> assertThat(line).hasSizeLessThan(101));
+    assertThat(aitta.out()).contains(id, zone, http, "warming-up", "0123456789ab-dirty", "1m15s");
+    assertThat(aitta.out().replaceAll("\\s", ""))
+        .contains(ranges.replace(" ", "") + "/path".repeat(50));
   }
 
   @Test

@@ -223,7 +223,7 @@ class TopologyTest {
   private static ClusterReport.Node node(String id, String http, Status status, String region) {
     return new ClusterReport.Node(
         id, "p", http, id, 1, status, null, null, 1, 0, 0, 0, Map.of(), 0, false, 0, null, null,
-        null, region, null);
+        null, region, null, null, List.of());
   }
 
   private static URI uri(String address) {

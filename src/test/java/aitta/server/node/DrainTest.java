@@ -72,7 +72,9 @@ class DrainTest {
     ring = DeparturePlan.leaving(ring, A, false);
     drain.followRing();
     nanos += TIME.toNanos();
+    assertThat(drain.awaitedTransfers()).isNull();
     assertThat(drain.isOver()).isFalse();
+    assertThat(drain.awaitedTransfers()).contains("60 s");
     nanos += TRANSFER_TIME.toNanos() - 1;
     assertThat(drain.isOver()).isFalse();
     nanos++;

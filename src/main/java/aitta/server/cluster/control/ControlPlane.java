@@ -101,6 +101,11 @@ public final class ControlPlane implements ControlRequests {
     return ask(node, topic, request, millis, timeLimits);
   }
 
+  /** Sends a request whose response is ignored. */
+  public <Q> void tell(NodeId node, Topic<Q, ?> topic, Q request) {
+    shared.peers().ask(node, topic.message(0, request), 0);
+  }
+
   /** Sends a request with other limits, for a timeout that the client has chosen. */
   public <Q, R> CompletionStage<ControlOutcome<R>> ask(
       NodeId node, Topic<Q, R> topic, Q request, int millis, TimeLimits limits) {

@@ -37,6 +37,16 @@ public final class RuntimeSettings {
     return new TreeMap<>(values);
   }
 
+  /** Returns the rates, limits and log levels that differ from the configuration, by sorted key. */
+  public Map<String, String> overrides() {
+    Map<String, String> changed = values();
+    changed.entrySet().removeAll(own.entrySet());
+    // These settings exist only at runtime, and they name backups and buckets.
+    changed.remove(RuntimeSetting.BACKUP_SCHEDULE.key());
+    changed.keySet().removeIf(key -> key.startsWith(RuntimeSetting.KEY_EVENTS.key()));
+    return changed;
+  }
+
   /**
    * Replaces the set of overrides that apply on top of the node's configuration.
    *

@@ -24,10 +24,10 @@ final class Alerts {
   static List<Alert> of(
       ClusterView view,
       NodeReports reports,
+      Forecast forecast,
       List<ClusterReport.Node> nodes,
       List<HeldUpBy> heldUpBy) {
     List<Alert> all = new ArrayList<>();
-    Forecast forecast = new Forecast(view, reports, view.knownRing());
     for (ClusterReport.Node node : nodes) {
       NodeId id = new NodeId(node.id());
       if (node.status() == ClusterReport.Status.UNREACHABLE) {
@@ -35,23 +35,16 @@ final class Alerts {
             node.start() == null
                 ? "start it or check the network."
                 : "restart it with: " + node.start();
-        all.add(critical("unreachable", node.id(), "Node " + id + " cannot be reached; " + remedy));
+        String text = "Node " + id + " cannot be reached; " + remedy;
+        all.add(
+            reports.states().mayBeRestarting(id)
+                ? warning("unreachable", node.id(), text)
+                : critical("unreachable", node.id(), text));
       }
       if (isServing(view, id)) {
-        addConditions(node, forecast.mibToRefill(id), all);
-        if (reports.hasSlowDisk(id)) {
-          String text = "The disk of %s is slow or hangs, so other owners do its work. Check it.";
-          all.add(critical(Alert.DISK_SLOW, node.id(), text.formatted(id)));
-        }
+        all.addAll(NodeState.alerts(node.id(), node.states()));
         all.addAll(reports.of(id).alerts());
       }
-    }
-    // A node that is outside itself cannot tell which of the others are members.
-    for (NodeId id :
-        view.outsiders().contains(view.self()) ? List.of(view.self()) : view.outsiders()) {
-      String text =
-          "Node %s serves outside Pekko Cluster, and joins once all nodes are reachable. If it still does not, restart it.";
-      all.add(warning("outsider", id.value(), text.formatted(id)));
     }
     long failing =
         view.knownRing().replicaSets().stream().filter(set -> lacksMajority(view, set)).count();
@@ -68,30 +61,12 @@ final class Alerts {
     return all.stream().distinct().sorted(Comparator.comparing(Alert::severity)).toList();
   }
 
-  private static void addConditions(ClusterReport.Node node, long mibToRefill, List<Alert> all) {
-    String id = node.id();
-    if (node.diskFull()) {
-      String text = "The disk of %s is full. The node refuses new data until you free some space.";
-      all.add(critical("disk-full", id, text.formatted(id)));
-    }
-    if (node.catchingUp() > 0) {
-      String text =
-          "Node %s is catching up in %d of its ranges%s. That needs no action while it makes progress; otherwise see the troubleshooting guide.";
-      String left = mibToRefill > 0 ? ", with about " + mibToRefill + " MiB left to copy" : "";
-      all.add(warning("catching-up", id, text.formatted(id, node.catchingUp(), left)));
-    }
-    if (node.region() == null) {
-      String text = "Node %s gets no ranges, because no region of the plan matches its zone %s.";
-      all.add(warning("no-region", id, text.formatted(id, node.zone())));
-    }
-  }
-
   private static boolean lacksMajority(ClusterView view, ReplicaSet set) {
     return set.owners().stream().filter(id -> isServing(view, id)).count()
         <= set.owners().size() / 2;
   }
 
-  private static boolean isServing(ClusterView view, NodeId node) {
+  static boolean isServing(ClusterView view, NodeId node) {
     return view.isReachable(node) && !view.knownRing().isRemoved(node);
   }
 }

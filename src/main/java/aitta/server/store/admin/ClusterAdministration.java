@@ -33,6 +33,7 @@ import aitta.server.cluster.control.Topic;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.cluster.peer.Phase;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.store.activity.ActivityReports;
 import aitta.server.store.quota.Quotas;
@@ -91,6 +92,7 @@ public final class ClusterAdministration implements Administration {
   private final Supplier<Services> services;
   private final StopReservation reservation;
   private final IntFunction<MetricsReport> ownMetrics;
+  private final Supplier<List<ClusterReport.State>> ownStates;
 
   private final ActorSystem<?> system;
   private final Map<String, String> startScripts;
@@ -106,11 +108,13 @@ public final class ClusterAdministration implements Administration {
       NodeContext node,
       Supplier<Services> services,
       StopReservation reservation,
-      IntFunction<MetricsReport> ownMetrics) {
+      IntFunction<MetricsReport> ownMetrics,
+      Supplier<List<ClusterReport.State>> ownStates) {
     this.node = node;
     this.services = services;
     this.reservation = reservation;
     this.ownMetrics = ownMetrics;
+    this.ownStates = ownStates;
     this.system = system;
     this.startScripts = StartScripts.nextTo(node.settings().node().dataDir());
   }
@@ -118,7 +122,11 @@ public final class ClusterAdministration implements Administration {
   @Override
   public CompletionStage<NodeReply<ClusterReport>> cluster() {
     if (node.readiness().get().awaitsMembers()) {
-      return given(Reports.cluster(node.view().get(), noReports(), startScripts));
+      ClusterView view = node.view().get();
+      NodeReports reports = noReports();
+      reports.states().observe(view, id -> id.equals(view.self()) ? Phase.SERVING : Phase.UNKNOWN);
+      reports.states().put(new StateReports.Announcement(view.self().value(), ownStates.get()));
+      return given(Reports.cluster(view, reports, startScripts));
     }
     return report(view -> Reports.cluster(view, services.get().reports(), startScripts));
   }

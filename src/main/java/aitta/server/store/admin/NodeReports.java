@@ -2,7 +2,6 @@ package aitta.server.store.admin;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.view.ClusterView;
-import aitta.server.cluster.peer.Phase;
 import aitta.server.cluster.peer.message.NodeReport;
 import java.time.Duration;
 import java.util.HashMap;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -19,7 +17,7 @@ public final class NodeReports {
   /** How often each node sends its report. */
   public static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  private static final long FRESH_NANOS = INTERVAL.multipliedBy(3).toNanos();
+  static final long FRESH_NANOS = INTERVAL.multipliedBy(3).toNanos();
   private static final NodeReport NONE =
       new NodeReport(
           0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of(), 0, 0,
@@ -29,7 +27,7 @@ public final class NodeReports {
 
   private final LongSupplier nanos;
   private final Map<NodeId, Received> newest = new ConcurrentHashMap<>();
-  private volatile Function<NodeId, Phase> phases = node -> Phase.SERVING;
+  private final StateReports states;
 
   /**
    * Creates an empty set of reports.
@@ -38,21 +36,15 @@ public final class NodeReports {
    */
   public NodeReports(LongSupplier nanos) {
     this.nanos = nanos;
+    states = new StateReports(nanos);
   }
 
   public void put(NodeId node, NodeReport report) {
     newest.put(node, new Received(report, nanos.getAsLong()));
   }
 
-  /**
-   * Sets the source of the phases, because a node with a slow disk may be unable to build a report.
-   */
-  public void usePhases(Function<NodeId, Phase> source) {
-    phases = source;
-  }
-
-  boolean hasSlowDisk(NodeId node) {
-    return phases.apply(node) == Phase.SLOW_DISK;
+  public StateReports states() {
+    return states;
   }
 
   /** Returns the latest report from a node, or an empty report if none has arrived. */

@@ -50,10 +50,9 @@ public final class Reports {
   public static ClusterReport cluster(
       ClusterView view, NodeReports reports, Map<String, String> starts) {
     Ring ring = view.ring().orElseThrow();
+    Forecast forecast = new Forecast(view, reports, ring);
     List<ClusterReport.Node> nodes =
-        reportedNodes(ring).stream()
-            .map(id -> node(id, view.peers().get(id), ring, reports.of(id), starts))
-            .toList();
+        reportedNodes(ring).stream().map(id -> node(id, view, reports, forecast, starts)).toList();
     List<HeldUpBy> heldUpBy = heldUpBy(view, ring, reports);
     return new ClusterReport(
         view.self().value(),
@@ -65,7 +64,7 @@ public final class Reports {
         heldUpBy,
         names(view.outsiders()),
         ring.plan().toString(),
-        Alerts.of(view, reports, nodes, heldUpBy),
+        Alerts.of(view, reports, forecast, nodes, heldUpBy),
         upgrade(view));
   }
 
@@ -160,16 +159,25 @@ public final class Reports {
     return nodes;
   }
 
-  /**
-   * Builds the report on one node.
-   *
-   * @param peer null if the node is not currently a member of the Pekko cluster
-   */
   private static ClusterReport.Node node(
-      NodeId id, @Nullable Peer peer, Ring ring, NodeReport report, Map<String, String> starts) {
+      NodeId id,
+      ClusterView view,
+      NodeReports reports,
+      Forecast forecast,
+      Map<String, String> starts) {
+    Ring ring = view.knownRing();
+    Peer peer = view.peers().get(id); // null if the node is not a member of the Pekko cluster
+    NodeReport report = reports.of(id);
+    boolean isRunning = Alerts.isServing(view, id);
+    List<ClusterReport.State> states =
+        isRunning
+            ? reports.states().of(view, id, report).stream()
+                .map(state -> withProgress(state, report.catchingUp(), forecast.mibToRefill(id)))
+                .toList()
+            : List.of();
     RingMember member = ring.entryOf(id).orElseThrow().member();
     int owned = ring.rangesOwnedBy(id).size();
-    ClusterReport.Status status = status(id, peer, ring, owned);
+    ClusterReport.Status status = status(id, peer, ring);
     Map<String, Long> hintsFor = new TreeMap<>();
     report.hintsFor().forEach((target, count) -> hintsFor.put(target.value(), count));
     boolean hasReported = !report.version().isEmpty();
@@ -197,7 +205,18 @@ public final class Reports {
         regionName(ring, id),
         report.scrubbedMillis() == 0
             ? null
-            : Instant.ofEpochSecond(report.scrubbedMillis() / 1000).toString());
+            : Instant.ofEpochSecond(report.scrubbedMillis() / 1000).toString(),
+        isRunning ? NodeState.phaseOf(states) : null,
+        states);
+  }
+
+  private static ClusterReport.State withProgress(ClusterReport.State state, int ranges, long mib) {
+    if (ranges == 0 || !state.name().equals(NodeState.CATCHING_UP.label())) {
+      return state;
+    }
+    String left = mib > 0 ? ", with about " + mib + " MiB left to copy" : "";
+    String detail = state.detail() + " in " + ranges + " of its ranges" + left;
+    return new ClusterReport.State(state.name(), state.seconds(), detail);
   }
 
   /** Returns the name of a node's region, or null if no region of the plan matches its zone. */
@@ -214,16 +233,10 @@ public final class Reports {
       return view.peers().values().stream().map(Peer::status).toList();
     }
     Ring ring = view.ring().get();
-    return reportedNodes(ring).stream()
-        .map(id -> status(id, view.peers().get(id), ring, ring.rangesOwnedBy(id).size()))
-        .toList();
+    return reportedNodes(ring).stream().map(id -> status(id, view.peers().get(id), ring)).toList();
   }
 
-  /**
-   * Returns the status of a node. A node that has been assigned ranges counts as joining until it
-   * owns at least one of them.
-   */
-  private static ClusterReport.Status status(NodeId id, @Nullable Peer peer, Ring ring, int owned) {
+  private static ClusterReport.Status status(NodeId id, @Nullable Peer peer, Ring ring) {
     if (ring.isRemoved(id)) {
       return ClusterReport.Status.REMOVED;
     } else if (peer == null) {
@@ -233,8 +246,13 @@ public final class Reports {
     } else if (ring.isLeaving(id)) {
       return ClusterReport.Status.LEAVING;
     }
-    boolean waits = owned == 0 && ring.target().stream().anyMatch(list -> list.contains(id));
-    return waits ? ClusterReport.Status.JOINING : ClusterReport.Status.UP;
+    return isJoining(ring, id) ? ClusterReport.Status.JOINING : ClusterReport.Status.UP;
+  }
+
+  /** Returns whether a node has been assigned ranges, but owns none of them yet. */
+  public static boolean isJoining(Ring ring, NodeId id) {
+    return ring.rangesOwnedBy(id).isEmpty()
+        && ring.target().stream().anyMatch(list -> list.contains(id));
   }
 
   public static RingReport ring(ClusterView view) {

@@ -55,6 +55,10 @@ public final class StopReservation {
     return claims.remove(claim);
   }
 
+  public synchronized boolean isGranted() {
+    return isGranted;
+  }
+
   synchronized void cancel() {
     claims.clear();
     isGranted = false;

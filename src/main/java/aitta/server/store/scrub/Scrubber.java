@@ -209,6 +209,11 @@ public final class Scrubber {
     return state.completed();
   }
 
+  /** Returns whether a pass is running or requested. */
+  public boolean isRunning() {
+    return isRequested.get() || state.passesLeft() > 0;
+  }
+
   public synchronized ScrubReport.Node report() {
     State now = state;
     Stream<String> damaged =

@@ -11,6 +11,7 @@ import aitta.server.store.activity.ActivityReports;
 import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.admin.MemberAdmin;
 import aitta.server.store.admin.ReplicaReports;
+import aitta.server.store.admin.StateReports;
 import aitta.server.store.quota.UsageExchange;
 import aitta.server.store.scrub.Scrubs;
 import aitta.server.store.sharding.Deletions;
@@ -53,6 +54,11 @@ class TopicFormatTest {
     pin(topic(DiskWatch.class, "PROBE"), "probe-disk", "{}", "true", "false");
     String phase = "{'node':'n1','phase':'SERVING'}";
     pin(topic(PhaseExchange.class, "TOPIC"), "phase", phase, phase);
+    pin(
+        StateReports.TOPIC,
+        "states",
+        "{'node':'n1','states':[{'name':'leaving','seconds':3,'detail':'is leaving'}]}",
+        "{}");
     pin(MemberAdmin.CANCEL_TOPIC, "cancel-leave", "7", "true", "false");
     pin(topic(ReplicaReports.class, "TOPIC"), "replicas", "");
     pin(topic(ReplicaReports.class, "TOPIC"), "replicas", "n1");

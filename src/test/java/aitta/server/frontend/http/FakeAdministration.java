@@ -93,7 +93,9 @@ public final class FakeAdministration implements Administration {
             null,
             null,
             "*",
-            null);
+            null,
+            "serving",
+            List.of());
     return given(
         new ClusterReport(
             "n1",

@@ -25,11 +25,13 @@ import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.Address;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -190,6 +192,72 @@ class ClusterReportTest {
         .toList();
   }
 
+  private static void observe(NodeReports reports, ClusterView view, Phase ofSecond) {
+    reports.states().observe(view, node -> node.equals(id(2)) ? ofSecond : Phase.SERVING);
+  }
+
+  private static ClusterView withSecondUnreachable() {
+    Map<NodeId, Peer> peers = new TreeMap<>(view(FOUR, 1, 3, 4).peers());
+    peers.put(id(2), new Peer(id(2), null, null, ClusterReport.Status.UNREACHABLE, 1, false));
+    return new ClusterView(
+        id(1), 1, Optional.of(FOUR), List.of(), peers, FeatureLevel.SECOND, MemberDirectory.EMPTY);
+  }
+
+  private static List<String> severities(ClusterView view, NodeReports reports) {
+    return Reports.cluster(view, reports, Map.of()).alerts().stream().map(Alert::severity).toList();
+  }
+
+  @Test
+  void gracefulStopIsCriticalOnlyIfItLastsAndACrashIsCriticalAtOnce() {
+    AtomicLong nanos = new AtomicLong();
+    NodeReports reports = new NodeReports(nanos::get);
+    ClusterView all = view(FOUR, 1, 2, 3, 4);
+    ClusterView away = withSecondUnreachable();
+    observe(reports, all, Phase.DRAINING);
+    observe(reports, away, Phase.UNKNOWN);
+    assertThat(severities(away, reports)).containsExactly("warning");
+    nanos.addAndGet(StateReports.RESTART_TIME.toNanos());
+    assertThat(severities(away, reports)).containsExactly("critical");
+
+    observe(reports, all, Phase.UNKNOWN);
+    assertThat(severities(all, reports)).as("while it starts").isEmpty();
+    observe(reports, away, Phase.UNKNOWN);
+    assertThat(severities(away, reports)).as("after a crash").containsExactly("critical");
+  }
+
+  @Test
+  void nodeThatAnnouncesNoStatesStillShowsItsPhaseAndRaisesItsAlert() {
+    AtomicLong nanos = new AtomicLong();
+    NodeReports reports = new NodeReports(nanos::get);
+    ClusterView view = view(FOUR, 1, 2, 3, 4);
+    observe(reports, view, Phase.WARMING_UP);
+    assertThat(Reports.cluster(view, reports, Map.of()).nodes())
+        .extracting(ClusterReport.Node::phase)
+        .containsExactly("serving", "warming-up", "serving", "serving");
+    assertThat(alerts(view, reports)).isEmpty();
+    nanos.addAndGet(NodeState.WARMING_UP.limit().toNanos());
+    assertThat(alerts(view, reports)).containsExactly("warming-up n2");
+  }
+
+  @Test
+  void announcedStatesEndWithARestartOrWhenTheyAreNotRepeated() {
+    AtomicLong nanos = new AtomicLong();
+    NodeReports reports = new NodeReports(nanos::get);
+    ClusterView view = view(FOUR, 1, 2, 3, 4);
+    List<ClusterReport.State> states =
+        List.of(
+            new ClusterReport.State("stop-reserved", 3_600, "is reserved"),
+            new ClusterReport.State("of-a-later-release", 3_600, "is new"));
+    reports.states().put(new StateReports.Announcement("n2", states));
+    assertThat(Reports.cluster(view, reports, Map.of()).nodes().get(1).states()).isEqualTo(states);
+    assertThat(alerts(view, reports)).containsExactly("stop-reserved n2");
+    observe(reports, view, Phase.UNKNOWN);
+    assertThat(alerts(view, reports)).isEmpty();
+    observe(reports, view, Phase.SERVING);
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    assertThat(alerts(view, reports)).isEmpty();
+  }
+
   @Test
   void outsiderIsListedAndRaisesAnAlert() {
     MemberDirectory members =
@@ -213,9 +281,12 @@ class ClusterReportTest {
     NodeReports reports = new NodeReports(() -> 0);
     assertThat(alerts(view(FOUR, 1, 2, 3, 4), reports)).isEmpty();
 
-    reports.usePhases(node -> node.equals(id(3)) ? Phase.SLOW_DISK : Phase.SERVING);
+    reports
+        .states()
+        .observe(
+            view(FOUR, 1, 2, 3, 4), node -> node.equals(id(3)) ? Phase.SLOW_DISK : Phase.SERVING);
     assertThat(alerts(view(FOUR, 1, 2, 3, 4), reports)).containsExactly("disk-slow n3");
-    reports.usePhases(node -> Phase.SERVING);
+    reports.states().observe(view(FOUR, 1, 2, 3, 4), node -> Phase.SERVING);
 
     List<Alert> own = List.of(Alert.critical("backup-failing", "n2", "It fails."));
     reports.put(

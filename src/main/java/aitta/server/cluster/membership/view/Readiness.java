@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
  */
 public record Readiness(boolean ready, String reason, boolean awaitsMembers) {
   public static final Readiness READY = new Readiness(true, "", false);
+  public static final Readiness STOPPING = not("stopping");
 
   /**
    * Determines readiness from the membership state only.
