@@ -7,7 +7,8 @@ export function stateMarks(cluster, node) {
   return (node.states ?? []).map(({ name, seconds, detail }) => {
     const alert = cluster.alerts?.find((one) => one.kind === name && [node.id, ''].includes(one.node));
     const level = alert?.severity === 'critical' ? 'bad' : alert || name === node.phase ? 'warn' : 'state';
-    return [level, seconds > 0 ? `${name} for ${span(seconds)}` : name, detail];
+    const repeatsName = detail === `is ${name.replace('-', ' ')}`;
+    return [level, seconds > 0 ? `${name} for ${span(seconds)}` : name, repeatsName ? null : detail];
   });
 }
 
