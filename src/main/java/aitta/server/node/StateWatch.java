@@ -145,14 +145,14 @@ final class StateWatch {
             i -> !Set.copyOf(target.get(i)).equals(Set.copyOf(ring.replicaSetOf(i).owners())));
   }
 
+  /** Omits the values, which only an administrator may read. */
   private @Nullable String changedSettings(boolean isLogLevel) {
     String changed =
-        node.runtimeSettings().overrides().entrySet().stream()
-            .filter(one -> one.getKey().startsWith(RuntimeSetting.LOG_LEVEL.key()) == isLogLevel)
+        node.runtimeSettings().overriddenKeys().stream()
+            .filter(key -> key.startsWith(RuntimeSetting.LOG_LEVEL.key()) == isLogLevel)
             .limit(MAX_NAMED_SETTINGS)
-            .map(Object::toString)
             .collect(Collectors.joining(", "));
-    return when(!changed.isEmpty(), "overrides its configuration with " + changed);
+    return when(!changed.isEmpty(), "overrides the configured value of " + changed);
   }
 
   private void announce(List<ClusterReport.State> states, DataWiring actors) {

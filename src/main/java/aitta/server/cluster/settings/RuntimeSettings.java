@@ -5,6 +5,7 @@ import aitta.server.support.config.Settings;
 import aitta.server.support.config.Sizes;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +38,16 @@ public final class RuntimeSettings {
     return new TreeMap<>(values);
   }
 
-  /** Returns the rates, limits and log levels that differ from the configuration, by sorted key. */
-  public Map<String, String> overrides() {
+  /**
+   * Returns the sorted keys of the rates, limits and log levels that differ from the configuration.
+   */
+  public Set<String> overriddenKeys() {
     Map<String, String> changed = values();
     changed.entrySet().removeAll(own.entrySet());
     // These settings exist only at runtime, and they name backups and buckets.
     changed.remove(RuntimeSetting.BACKUP_SCHEDULE.key());
     changed.keySet().removeIf(key -> key.startsWith(RuntimeSetting.KEY_EVENTS.key()));
-    return changed;
+    return changed.keySet();
   }
 
   /**
