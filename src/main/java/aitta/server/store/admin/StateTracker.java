@@ -44,8 +44,10 @@ public final class StateTracker {
         long since = before == null ? nowNanos : before.sinceNanos();
         active.put(state, new Active(since, nowNanos, detail));
         if (before == null || !before.detail().equals(detail)) {
-          Level level = state.is(NodeState.Trait.CRITICAL) ? Level.WARN : Level.INFO;
-          log(state, level, "applies: this node " + detail);
+          // The states of the whole cluster follow from an operator's command.
+          boolean isFault =
+              state.is(NodeState.Trait.CRITICAL) && !state.is(NodeState.Trait.CLUSTER_WIDE);
+          log(state, isFault ? Level.WARN : Level.INFO, "applies: this node " + detail);
         }
       } else if (before != null
           && (!state.is(NodeState.Trait.INTERMITTENT)
