@@ -11,6 +11,9 @@ package aitta.api;
  *     bucket, backup or key.
  */
 public record Alert(String kind, String severity, String node, String message) {
+  /** The kind of alert for a disk that is much slower than those of other nodes. */
+  public static final String DISK_SLOW = "disk-slow";
+
   /** The name of the alert for a node that has no space for the ranges that should move to it. */
   public static final String HANDOFF_SPACE = "handoff-space";
 

@@ -1,5 +1,6 @@
 package aitta.cli.admin;
 
+import aitta.api.Alert;
 import aitta.api.ClusterReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.Amounts;
@@ -116,7 +117,7 @@ public final class StatusCommand extends ClientSubcommand {
 
   private static boolean hasSlowDisk(ClusterReport report, ClusterReport.Node node) {
     return report.alerts().stream()
-        .anyMatch(alert -> "disk-slow".equals(alert.kind()) && node.id().equals(alert.node()));
+        .anyMatch(alert -> Alert.DISK_SLOW.equals(alert.kind()) && node.id().equals(alert.node()));
   }
 
   private static Report usage(ClusterReport report) {
