@@ -11,6 +11,7 @@
       <item name="HTTP API" href="http-api.html"/>
       <item name="Java client" href="java-client.html"/>
       <item name="Python and JavaScript" href="python-and-javascript.html"/>
+      <item name="Testing an application" href="testing.html"/>
       <item name="Redis" href="redis.html"/>
       <item name="Command line" href="command-line.html"/>
     </menu>
