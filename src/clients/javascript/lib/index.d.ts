@@ -31,7 +31,7 @@ interface Read {
   /** The distinct live values, in no particular order. */
   readonly values: Value[];
   /** Whether a sibling is a concurrent delete or has expired. Writing a merge of `values` undoes such a delete. */
-  readonly hasDeleted: boolean;
+  readonly hasDelete: boolean;
   /** The causal context. A write with it replaces exactly these versions. */
   readonly context: string;
   /** Returns the value, or undefined if the key is missing. Throws a SiblingsError if it has siblings. */
@@ -145,7 +145,7 @@ export interface ListOptions extends CallOptions {
   values?: boolean;
   strict?: boolean;
   /** The number of keys per request. The deadline applies to each request. */
-  limit?: number;
+  pageSize?: number;
 }
 
 export interface Entry {
@@ -174,7 +174,7 @@ export interface WatchOptions extends CallOptions {
 export type FeedEvent =
   | ({ readonly type: 'change'; readonly deleted: boolean } & Entry)
   /** The position after all preceding changes, which `since` accepts. */
-  | { readonly type: 'cursor'; readonly cursor: string }
+  | { readonly type: 'mark'; readonly cursor: string }
   /** The cursor has expired, and every existing key follows. Discard what earlier events have built. */
   | { readonly type: 'reset' };
 
@@ -192,9 +192,9 @@ export class Client {
    * Reads a key, merges its values and writes the result without losing a concurrent write. `merge` can run several times and see its
    * own result, so it must be idempotent.
    */
-  update(bucket: string, key: Key, merge: (values: Value[], read: ReadResult) => Replacement, options?: UpdateOptions): Promise<ReadResult>;
+  update(bucket: string, key: Key, merge: (read: ReadResult) => Replacement, options?: UpdateOptions): Promise<ReadResult>;
   /** Changes a value in a strong bucket atomically. `change` runs again if another client wrote first. */
-  compareAndUpdate(bucket: string, key: Key, change: (value: Value | undefined) => Replacement, options?: UpdateOptions): Promise<WriteResult>;
+  compareAndUpdate(bucket: string, key: Key, change: (value: Value | undefined) => Replacement, options?: UpdateOptions): Promise<ReadResult>;
   /** Adds to a counter in a strong bucket exactly once, and returns the sum. Pass a string for decimal fractions. */
   increment(bucket: string, key: Key, amount?: number | bigint, options?: IncrementOptions): Promise<bigint>;
   increment(bucket: string, key: Key, amount: string, options?: IncrementOptions): Promise<string>;
@@ -202,7 +202,7 @@ export class Client {
   batch<const O extends readonly Operation[]>(operations: O, options?: BatchOptions): Promise<{ -readonly [I in keyof O]: BatchResult<O[I]> }>;
   list(bucket: string, options?: ListOptions): AsyncGenerator<Entry, void, undefined>;
   /**
-   * Yields each change at least once, from the first `cursor` event on. The deadline applies to opening the feed, which then resumes
+   * Yields each change at least once, from the first `mark` on. The deadline applies to opening the feed, which then resumes
    * after any temporary failure until the loop is left or the signal aborts.
    */
   watch(bucket: string, options?: WatchOptions): AsyncGenerator<FeedEvent, void, undefined>;

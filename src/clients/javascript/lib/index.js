@@ -48,11 +48,9 @@ export class Client {
     let merges = 0;
     return this.#readModifyWrite(path, options, async (call, read) => {
       for (;;) {
-        const merged = await call.within(merge(read.values, read), call.left, 'the merge function did not finish before the deadline');
+        const merged = await call.within(merge(read), call.left, 'the merge function did not finish before the deadline');
         if (merged === undefined || merged === null) return read;
-        const request = replacement(path, merged, read, options, { context: read.context });
-        request.query.return = 'body';
-        read = checked(await this.#transport.send(call, { ...request, parse: parseRead }));
+        read = await this.#transport.send(call, replacement(path, merged, read, options, { context: read.context }));
         if (!(read instanceof Siblings) || ++merges >= MAX_MERGES || !call.hasTimeAfter(0)) return read;
       }
     });
@@ -62,7 +60,7 @@ export class Client {
     const path = keyPath(bucket, key);
     return this.#readModifyWrite(path, options, async (call, read) => {
       const next = await call.within(change(read.single()), call.left, 'the change function did not finish before the deadline');
-      if (next === undefined || next === null) return { etag: read.etag, context: read.context };
+      if (next === undefined || next === null) return read;
       return this.#transport.send(call, replacement(path, next, read, options, read.etag ? { ifMatch: read.etag } : { ifAbsent: true }));
     });
   }
@@ -106,7 +104,8 @@ export class Client {
   }
 
   async *list(bucket, options = {}) {
-    const query = { ...parameters(options, 'prefix', 'after', 'strict', 'limit'), include: options.values ? 'value' : 'meta' };
+    const query = parameters({ ...options, limit: options.pageSize }, 'prefix', 'after', 'strict', 'limit');
+    query.include = options.values ? 'value' : 'meta';
     const parse = (reply) => {
       const page = reply.status === 200 ? reply.json() : undefined;
       return page && { entries: page.keys.map(toEntry), next: page.next };
@@ -130,7 +129,7 @@ export class Client {
         hasOpened = true;
         for await (const line of feed.lines(options.silence ?? 35_000)) {
           if (line.cursor) query.since = encodeKey(line.cursor);
-          yield line.cursor ? { type: 'cursor', cursor: line.cursor } : { type: 'change', ...toEntry(line), deleted: line.deleted === true };
+          yield line.cursor ? { type: 'mark', cursor: line.cursor } : { type: 'change', ...toEntry(line), deleted: line.deleted === true };
         }
       } catch (error) {
         if (error.type === 'cursor-expired' && query.since !== '0') {
@@ -148,7 +147,9 @@ export class Client {
 
   async #read(call, path, options) {
     const query = parameters(options, 'r', 'strict');
-    return checked(await this.#transport.send(call, { method: 'GET', path, query, safety: 'read', parse: parseRead }));
+    const read = await this.#transport.send(call, { method: 'GET', path, query, safety: 'read', parse: parseRead });
+    if (read instanceof AittaError) throw read;
+    return read;
   }
 
   #write(request, options) {
@@ -252,21 +253,16 @@ function putRequest(path, value, options) {
   return { ...request, body: new Uint8Array(value.bytes) };
 }
 
-/** Builds a write that keeps the expiry of what it replaces, unless the options set a time to live. */
+/** Builds a write that returns the key's new state. It keeps the expiry of what it replaces, unless the options set a time to live. */
 function replacement(path, value, read, { w, strict, ttl, once }, condition) {
   const request = putRequest(path, toValue(value), { w, strict, ttl, once, ...condition });
   if (ttl === undefined) request.headers['Aitta-Expires'] = expiryOf(read)?.toUTCString();
-  return request;
+  return { ...request, query: { ...request.query, return: 'body' }, parse: parseRead };
 }
 
 const etagOf = (reply) => reply.header('ETag')?.replace(/^W\/|"/g, '');
 
 const hasFields = (kind) => new AittaError(`the key holds a ${kind}, and this client reads only plain values; use the HTTP API`);
-
-function checked(result) {
-  if (result instanceof AittaError) throw result;
-  return result;
-}
 
 function parseRead(reply) {
   const context = reply.header('Aitta-Context');

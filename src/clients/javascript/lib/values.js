@@ -68,7 +68,7 @@ class ReadResult {
     this.versions = versions;
     this.context = context;
     this.values = distinctValues(versions);
-    this.hasDeleted = versions.some((version) => version.deleted);
+    this.hasDelete = versions.some((version) => version.deleted);
   }
 
   single() {
@@ -97,7 +97,7 @@ export class Siblings extends ReadResult {
 
 /** Versions with equal content, which a retry can leave, count as one. */
 export function toReadResult(versions, context) {
-  if (versions.length === 0) return new Missing(versions, context);
+  if (versions.every((version) => version.deleted)) return new Missing([], context);
   const agree = versions.every((version) => !version.deleted && areEqual(version.value, versions[0].value));
   return new (agree ? Found : Siblings)(versions, context);
 }
