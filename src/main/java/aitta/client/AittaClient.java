@@ -212,6 +212,24 @@ public final class AittaClient implements KeyOperations, AutoCloseable {
     return CompletionStages.await(blocking.update(key, merge, read, write));
   }
 
+  /**
+   * Updates a key like {@link #update(Key, Function, ReadOptions, WriteOptions)}, but passes all
+   * versions to {@code merge}, including {@linkplain StoredVersion#isDeleted deleted} siblings. To
+   * keep a concurrent delete visible to later readers, return null.
+   *
+   * <p>An expired sibling also counts as deleted, and Aitta can drop a deleted sibling. A delete
+   * that must always win needs a marker under a key of its own, or a strong bucket.
+   *
+   * @param merge receives an empty list if the key has no live version
+   */
+  public ReadResult updateVersions(
+      Key key,
+      Function<List<StoredVersion>, @Nullable Value> merge,
+      ReadOptions read,
+      WriteOptions write) {
+    return CompletionStages.await(blocking.updateVersions(key, merge, read, write));
+  }
+
   @Override
   public WriteResult compareAndUpdate(
       Key key, Function<List<Value>, @Nullable Value> change, WriteOptions write) {

@@ -103,7 +103,26 @@ public final class AsyncAittaClient {
   public CompletionStage<ReadResult> update(
       Key key, Function<List<Value>, @Nullable Value> merge, ReadOptions read, WriteOptions write) {
     return caller.start(
-        operation -> new ReadMergeWrite(operation, key, merge, read, write).update(1));
+        operation ->
+            new ReadMergeWrite(operation, key, found -> merge.apply(found.values()), read, write)
+                .update(1));
+  }
+
+  /** Updates a key with a function that sees deletes; see {@link AittaClient#updateVersions}. */
+  public CompletionStage<ReadResult> updateVersions(
+      Key key,
+      Function<List<StoredVersion>, @Nullable Value> merge,
+      ReadOptions read,
+      WriteOptions write) {
+    return caller.start(
+        operation ->
+            new ReadMergeWrite(
+                    operation,
+                    key,
+                    found -> merge.apply(ReadMergeWrite.versionsOf(found)),
+                    read,
+                    write)
+                .update(1));
   }
 
   /**
@@ -118,7 +137,12 @@ public final class AsyncAittaClient {
       Key key, Function<List<Value>, @Nullable Value> change, WriteOptions write) {
     return caller.start(
         operation ->
-            new ReadMergeWrite(operation, key, change, ReadOptions.DEFAULT, write)
+            new ReadMergeWrite(
+                    operation,
+                    key,
+                    found -> change.apply(found.values()),
+                    ReadOptions.DEFAULT,
+                    write)
                 .compareAndSet(1));
   }
 

@@ -135,6 +135,9 @@ public interface KeyOperations {
    * write is lost. The value keeps its expiry, or the latest expiry of its siblings, unless the
    * options set a time to live.
    *
+   * <p>The function does not see deleted or expired siblings, so an update undoes a concurrent
+   * delete. {@link AittaClient#updateVersions} shows them.
+   *
    * @param merge computes the new value from the current values (none, one or several), or returns
    *     null to write nothing. The function may be called more than once and may then see its own
    *     earlier result among the values, so it must be idempotent.

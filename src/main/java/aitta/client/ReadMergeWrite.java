@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 record ReadMergeWrite(
     Operation<?> operation,
     Key key,
-    Function<List<Value>, @Nullable Value> merge,
+    Function<ReadResult, @Nullable Value> merge,
     ReadOptions read,
     WriteOptions write) {
   /**
@@ -47,12 +47,21 @@ record ReadMergeWrite(
   private static final DateTimeFormatter HTTP_DATE =
       DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US);
 
+  /** Returns all versions that a read found, including the deleted siblings. */
+  static List<StoredVersion> versionsOf(ReadResult found) {
+    if (found instanceof ReadResult.Siblings siblings) {
+      return siblings.versions();
+    }
+    // values() refuses an object with fields, which must not pass for a missing key.
+    return found.values().isEmpty() ? List.of() : List.of(((ReadResult.Found) found).version());
+  }
+
   CompletionStage<ReadResult> update(int round) {
     return get(round).thenCompose(found -> write(found, round));
   }
 
   private CompletionStage<ReadResult> write(ReadResult found, int round) {
-    Value merged = merge.apply(found.values());
+    Value merged = merge.apply(found);
     if (merged == null) {
       return CompletableFuture.completedFuture(found);
     }
@@ -87,7 +96,7 @@ record ReadMergeWrite(
 
   private CompletionStage<WriteResult> writeIfUnchanged(ReadResult found, int round) {
     String etag = found instanceof ReadResult.Found one ? one.version().etag() : null;
-    Value next = merge.apply(found.values());
+    Value next = merge.apply(found);
     if (next == null) {
       return CompletableFuture.completedFuture(
           new WriteResult(etag, Objects.requireNonNull(found.context())));
@@ -144,14 +153,11 @@ record ReadMergeWrite(
   }
 
   private static @Nullable Instant expiryOf(ReadResult found) {
-    if (found instanceof ReadResult.Siblings siblings) {
-      return siblings.versions().stream()
-          .filter(version -> !version.isDeleted())
-          .max(StoredVersion.BY_EXPIRY)
-          .map(StoredVersion::expires)
-          .orElse(null);
-    }
-    return found instanceof ReadResult.Found one ? one.version().expires() : null;
+    return versionsOf(found).stream()
+        .filter(version -> !version.isDeleted())
+        .max(StoredVersion.BY_EXPIRY)
+        .map(StoredVersion::expires)
+        .orElse(null);
   }
 
   private <T> CompletionStage<T> send(

@@ -21,15 +21,19 @@ public sealed interface ReadResult {
    */
   @Nullable String context();
 
-  /** Returns the distinct live values in no particular order. */
+  /**
+   * Returns the distinct live values in no particular order. Deleted and expired siblings are
+   * omitted, so writing a merge of these values undoes a concurrent delete. {@link
+   * Siblings#versions} includes them.
+   */
   List<Value> values();
 
   /**
    * Returns the value, or an empty result if the key is missing.
    *
-   * @throws IllegalStateException if the key has siblings. In that case merge {@link #values} and
-   *     write the result (see {@link AittaClient#update}), or set the bucket's conflict policy to
-   *     {@code latest}.
+   * @throws IllegalStateException if the key has siblings, even if all but one are deleted or have
+   *     expired. In that case merge {@link #values} and write the result (see {@link
+   *     AittaClient#update}), or set the bucket's conflict policy to {@code latest}.
    */
   Optional<Value> single();
 
@@ -53,7 +57,7 @@ public sealed interface ReadResult {
   /**
    * The key has several concurrent versions, which the application should merge.
    *
-   * @param versions two or more versions, including tombstones
+   * @param versions two or more versions, including deleted and expired ones
    * @param etag one ETag that identifies the whole set of siblings
    */
   record Siblings(List<StoredVersion> versions, @Nullable String etag, String context)

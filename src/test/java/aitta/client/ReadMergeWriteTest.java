@@ -63,6 +63,32 @@ class ReadMergeWriteTest {
   }
 
   @Test
+  void updateVersionsShowsADeleteThatCameBetweenItsReadAndItsWrite() {
+    client.put(KEY, Value.text("a"));
+    List<Long> deletesSeen = new ArrayList<>();
+    ReadResult now =
+        client.updateVersions(
+            KEY,
+            versions -> {
+              long deletes = versions.stream().filter(StoredVersion::isDeleted).count();
+              deletesSeen.add(deletes);
+              if (deletes > 0) {
+                return null;
+              }
+              client.delete(KEY);
+              return Value.text("b");
+            },
+            ReadOptions.DEFAULT,
+            WriteOptions.DEFAULT);
+    assertThat(deletesSeen).containsExactly(0L, 1L);
+    assertThat(now).isInstanceOf(ReadResult.Siblings.class);
+    assertThatThrownBy(client.get(KEY)::single).isInstanceOf(IllegalStateException.class);
+
+    client.update(KEY, adding("c"));
+    assertThat(client.get(KEY).single().map(Value::asText)).contains("b\nc");
+  }
+
+  @Test
   void updateCreatesAMissingKey() {
     client.update(KEY, adding("a"));
     assertThat(client.get(KEY).single().map(Value::asText)).contains("a");
