@@ -78,7 +78,9 @@ def _describe(operation: Get | _Write) -> dict[str, Any]:
     """Returns the operation as it appears in a batch, but without its value, and with a new idempotency key if it needs one."""
     fields: dict[str, Any] = {"op": "get", "bucket": operation.bucket, "key": wire.encode_key(operation.key)}
     if isinstance(operation, _Write):
-        etag, once = operation.if_match, operation.once
+        etag = operation.if_match
+        # These operations need a strong bucket anyway, where an idempotency key makes them safe to repeat.
+        once = operation.once or isinstance(operation, Increment) or operation.if_absent or etag is not None
         fields.update(
             op="delete", context=operation.context, ifMatch=etag if etag in (None, "*") else f'"{etag}"',
             ifNoneMatch="*" if operation.if_absent else None, idempotencyKey=str(uuid.uuid4()) if once is True else once or None,
@@ -93,8 +95,7 @@ def _describe(operation: Get | _Write) -> dict[str, Any]:
 
 def _is_repeatable(fields: dict[str, Any]) -> bool:
     """Returns whether the operation may be sent again after an attempt with an unknown outcome."""
-    is_conditional = "ifMatch" in fields or "ifNoneMatch" in fields or fields.get("context") in ("none", "")
-    return "idempotencyKey" in fields or not (is_conditional or fields["op"] == "add")
+    return "idempotencyKey" in fields or fields.get("context") not in ("none", "")
 
 
 def _read_request(bucket: str, key: Key, r: Quorum, strict: bool | None) -> Request:
@@ -211,7 +212,7 @@ class Client:
         """Replaces all acknowledged versions, or only those that `context` covers. The context "none" adds a sibling.
 
         `if_match` (an ETag), `if_absent` and `once` need a strong bucket. `once` is an idempotency key, or True to
-        generate one. Without it, a conditional write is not repeated if its outcome is unknown.
+        generate one. A conditional write always has one.
         """
         put = Put(bucket, key, value, ttl=ttl, context=context, if_match=if_match, if_absent=if_absent, once=once)
         return self._write(_write_request(put, w, strict), deadline)
@@ -224,7 +225,7 @@ class Client:
         return self._write(_write_request(Delete(bucket, key, context=context, if_match=if_match, once=once), w, strict), deadline)
 
     def update(
-        self, bucket: str, key: Key, merge: Callable[[ReadResult], Content | None], *, ttl: Ttl = None,
+        self, bucket: str, key: Key, merge: Callable[[ReadResult], Content | None], *, ttl: Ttl = None, once: bool = False,
         r: Quorum = None, w: Quorum = None, strict: bool | None = None, deadline: float | None = None,
     ) -> ReadResult:
         """Reads a key, writes `merge(read)` without losing concurrent writes, and returns the key's new state.
@@ -239,8 +240,9 @@ class Client:
                 if (merged := merge(read)) is None:
                     return read
                 merges += 1
+                put = Put(bucket, key, merged, ttl=ttl, context=read.context, once=bool(once))
                 try:
-                    read = wire.read_result(call.send(_replacement(Put(bucket, key, merged, ttl=ttl, context=read.context), read, w, strict)))
+                    read = wire.read_result(call.send(_replacement(put, read, w, strict)))
                 except RefusedError as error:
                     _pause_if_outdated(call, error, merges)
                     read = None
@@ -274,7 +276,7 @@ class Client:
     def increment(
         self, bucket: str, key: Key, amount: int | Decimal = 1, *, ttl: Ttl = None, once: bool | str = False, deadline: float | None = None,
     ) -> Decimal:
-        """Adds to a counter in a strong bucket, and returns the sum. Without `once`, a lost response raises an error."""
+        """Adds to a counter in a strong bucket, and returns the sum. Retries share an idempotency key, which `once` can name."""
         with self._call(deadline) as call:
             reply = call.send(_write_request(Increment(bucket, key, amount, ttl=ttl, once=once)))
             with wire.parsing():
@@ -296,14 +298,15 @@ class Client:
             if not described:
                 return []
             writes = [fields for fields in described if fields["op"] != "get"]
-            for fields in writes if atomic else ():
-                fields.setdefault("idempotencyKey", str(uuid.uuid4()))
-            deduplicated = all("idempotencyKey" in fields for fields in writes)
+            if atomic:
+                for fields in writes:
+                    fields.setdefault("idempotencyKey", str(uuid.uuid4()))
+            repeats_a_key = len({(fields["bucket"], fields["key"]) for fields in writes}) < len(writes)
             reply = call.send(Request(
                 "POST", "/v1/batch", {"atomic": wire.flag(atomic or None), "r": r, "w": w, "strict": wire.flag(strict)},
                 {"Content-Type": "application/json"}, json.dumps({"operations": described}).encode(),
-                writes=bool(writes), repeatable=all(map(_is_repeatable, writes)), deduplicated=deduplicated,
-                serial=not deduplicated and len({(fields["bucket"], fields["key"]) for fields in writes}) < len(writes),
+                writes=bool(writes), repeatable=all(map(_is_repeatable, writes)), deduplicated=atomic,
+                serial=repeats_a_key and not all("idempotencyKey" in fields for fields in writes),
                 timeout_factor=1 + len(described) / 100,
             ))
             with wire.parsing():

@@ -68,6 +68,10 @@ class _Response(http.client.HTTPResponse):
 class _Connection(urllib3.connection.HTTPConnection):
     response_class = _Response
 
+    def __init__(self, *args: Any, tls: ssl.SSLContext | None, **options: Any) -> None:
+        super().__init__(*args, **options)
+        self._tls = tls
+
     def connect(self) -> None:
         """Connects on another thread, because a name lookup has no timeout. That thread never sends the request."""
         attempt, connect = _attempt.get(), super().connect
@@ -77,6 +81,8 @@ class _Connection(urllib3.connection.HTTPConnection):
         def run() -> None:
             try:
                 connect()
+                if self._tls:  # The HTTPS connection of urllib3 1.26 fails with a standard context and an IP address.
+                    self.sock = self._tls.wrap_socket(self.sock, server_hostname=self.host)
                 connected.set_result(None)
             except Exception as error:
                 connected.set_exception(error)
@@ -98,15 +104,11 @@ class _Connection(urllib3.connection.HTTPConnection):
             attempt.sent_at = time.monotonic()
 
 
-class _TlsConnection(_Connection, urllib3.connection.HTTPSConnection):
-    pass
-
-
 def new_pool(url: urllib3.util.Url, tls: ssl.SSLContext | None) -> Any:
     """Returns a pool that opens another connection when all are in use, so that no caller waits for one."""
-    options = {"ssl_context": tls} if url.scheme == "https" else {}
-    pool: Any = urllib3.connection_from_url(url.url, maxsize=_IDLE_CONNECTIONS, **options)
-    pool.ConnectionCls = _TlsConnection if options else _Connection
+    tls, default_port = (tls, 443) if url.scheme == "https" else (None, 80)
+    pool: Any = urllib3.HTTPConnectionPool(str(url.host), url.port or default_port, maxsize=_IDLE_CONNECTIONS, tls=tls)
+    pool.ConnectionCls = _Connection
     return pool
 
 

@@ -20,6 +20,7 @@ from ._errors import AittaError, BadAnswerError, NoAnswerError, RefusedError, af
 from ._http import CHUNK_BYTES, NETWORK_ERRORS, Attempt, exchange, new_pool
 
 MAX_ANSWER_BYTES = 32 * 1024 * 1024
+_MAX_DEADLINE = 600  # The cluster forgets an idempotency key after ten minutes.
 _PROBE_INTERVAL = 1.0
 _MIN_ATTEMPT = 0.1  # A shorter retry would probably time out, and hide the real cause of the failure.
 _MAX_INTERNAL_ERRORS = 3
@@ -168,8 +169,8 @@ class Call:
     """
 
     def __init__(self, transport: Transport, deadline: float) -> None:
-        if not 0 < deadline < math.inf:
-            raise ValueError(f"the deadline must be a positive number of seconds, but is {deadline}")
+        if not 0 < deadline <= _MAX_DEADLINE:
+            raise ValueError(f"the deadline must be above 0 and at most {_MAX_DEADLINE} seconds, but is {deadline}")
         self._transport = transport
         self._end = time.monotonic() + deadline
         self._min_attempt = min(_MIN_ATTEMPT, deadline / 10)
@@ -218,7 +219,7 @@ class Call:
                 raise
             if reply and not error:
                 transport.report(node, False)
-                if request.deduplicated and b'"problem"' not in reply.body:
+                if request.deduplicated:
                     self._abandoned_until = abandoned_before
                 reply.is_repeated = is_unsure
                 self.has_written |= request.writes
