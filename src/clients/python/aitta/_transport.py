@@ -147,7 +147,7 @@ if hasattr(os, "register_at_fork"):
 
 
 def backoff(rounds: int) -> float:
-    return min(1.0, 0.04 * 2 ** min(rounds, 5)) * random.uniform(0.5, 1)
+    return min(1.0, 0.04 * (1 << min(rounds, 5))) * random.uniform(0.5, 1)
 
 
 def _error_of(node: Node, reply: Reply) -> AittaError | None:
