@@ -369,7 +369,8 @@ class Client:
     ) -> Iterator[ListedKey]:
         """Yields the keys of a bucket in byte order. The deadline applies to each page."""
         query = {
-            "prefix": wire.key_bytes(prefix) or None, "include": "value" if values else None, "strict": wire.flag(strict), "limit": page_size,
+            "prefix": wire.key_bytes(prefix) or None, "include": "value" if values else None,
+            "strict": wire.flag(strict), "limit": page_size,
         }
         position = {"after": wire.key_bytes(after) or None}
         while True:

@@ -91,7 +91,7 @@ class _Connection(urllib3.connection.HTTPConnection):
         if not wait([connected], limit).done:
             raise TimeoutError("timed out while connecting")
         connected.result()
-        # Closing resets the connection. Otherwise, the kernel would go on sending the rest of an abandoned write.
+        # Closing resets the connection. Otherwise, the kernel would continue to send the rest of an abandoned write.
         self.sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
 
     def send(self, data: Any) -> None:

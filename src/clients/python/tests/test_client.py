@@ -229,8 +229,9 @@ class RetryTest(Scripted):
         node = self.node(lose, reply(204))
         start = time.monotonic()
         self.client(node, deadline=LONG).put("b", "k", "v")
-        first = node.requests[0]
-        self.assertGreater(time.monotonic() + sum(self.waits), start + int(first.query["timeout"][:-2]) / 1000)
+        timeout = int(node.requests[0].query["timeout"].removesuffix("ms")) / 1000
+        self.assertGreater(time.monotonic() + sum(self.waits), start + timeout)
+        self.assertLess(timeout, LONG / 2)
         self.assertLess(sum(self.waits), LONG)
 
     def test_full_quota_is_final(self):
