@@ -67,7 +67,7 @@ export interface WriteResult {
 export interface ClientOptions {
   /** Defaults to the environment variable `AITTA_TOKEN`. */
   token?: string;
-  /** The time limit of a call in milliseconds, including all retries. Defaults to 10,000. */
+  /** The time limit of a call in milliseconds, including all retries. Defaults to 10,000, and can be at most 600,000. */
   deadline?: number;
   /** Replaces the global `fetch`, for example to set up TLS for this client only. */
   fetch?: typeof fetch;

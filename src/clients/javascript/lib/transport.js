@@ -6,6 +6,7 @@
 import { AittaError, BadAnswerError, NoAnswerError, RefusedError, refusal } from './errors.js';
 
 const MAX_WINDOW = 5000;
+const MAX_DEADLINE = 600_000; // The cluster forgets an idempotency key after ten minutes.
 const MAX_TIMEOUT = 60_000;
 const MIN_UPLOAD_BYTES_PER_MILLI = 500;
 const AVOID_FAILED_NODE = 10_000;
@@ -40,6 +41,18 @@ function isUnsent(cause) {
   return ['connect', 'getaddrinfo'].includes(cause?.syscall) || /CONNECT_TIMEOUT|CERT|UNABLE_TO_VERIFY|WRONG_VERSION/.test(cause?.code);
 }
 
+const abortCallbacks = new WeakMap();
+const runAbortCallbacks = ({ target }) => abortCallbacks.get(target).forEach((callback) => callback());
+
+/** Returns a function that unsubscribes. All calls share one listener, because Node.js warns of a signal with more than ten. */
+function subscribe(signal, callback) {
+  if (!signal) return () => {};
+  const callbacks = abortCallbacks.get(signal) ?? new Set();
+  abortCallbacks.set(signal, callbacks.add(callback));
+  signal.addEventListener('abort', runAbortCallbacks);
+  return () => callbacks.delete(callback) && callbacks.size === 0 && signal.removeEventListener('abort', runAbortCallbacks);
+}
+
 /** One call of the API, which can consist of several requests. */
 export class Call {
   /** When all abandoned writes of this call have expired. */
@@ -49,7 +62,7 @@ export class Call {
   mayHaveTakenEffect = false;
 
   constructor(deadline, signal) {
-    if (!(deadline > 0 && deadline < 2 ** 31)) throw new TypeError('deadline must be a positive number of milliseconds, below 2 ** 31');
+    if (!(deadline > 0 && deadline <= MAX_DEADLINE)) throw new TypeError(`deadline must be above 0 and at most ${MAX_DEADLINE} milliseconds`);
     this.deadline = deadline;
     this.endsAt = now() + deadline;
     this.signal = signal;
@@ -66,18 +79,18 @@ export class Call {
 
   /** Waits for a promise until the caller aborts, or for `millis`, after which it returns the result of `onTimeout`. */
   async race(promise, millis, onTimeout) {
-    let timer, onAbort;
+    let timer, unsubscribe;
     const interrupted = new Promise((resolve, reject) => {
       timer = setTimeout(() => resolve(Promise.resolve().then(onTimeout)), Math.max(0, Math.ceil(millis)));
-      onAbort = () => reject(this.signal.reason);
+      const onAbort = () => reject(this.signal.reason);
       if (this.signal?.aborted) onAbort();
-      this.signal?.addEventListener('abort', onAbort);
+      unsubscribe = subscribe(this.signal, onAbort);
     });
     try {
       return await Promise.race([interrupted, promise]);
     } finally {
       clearTimeout(timer);
-      this.signal?.removeEventListener('abort', onAbort);
+      unsubscribe();
     }
   }
 
@@ -117,8 +130,7 @@ export class Transport {
   async call({ deadline = this.#deadline, signal }, writes, steps) {
     const call = new Call(deadline, signal);
     signal?.throwIfAborted();
-    const onAbort = () => this.#holdBack(writes, Math.max(call.settledAt, call.inFlightUntil));
-    signal?.addEventListener('abort', onAbort);
+    const unsubscribe = subscribe(signal, () => this.#holdBack(writes, Math.max(call.settledAt, call.inFlightUntil)));
     try {
       const pause = Math.max(0, ...writes.map((object) => (this.#heldBack.get(object) ?? 0) - now()));
       if (pause > 0 && !call.hasTimeAfter(pause)) throw new NoAnswerError('the write was not sent, because an aborted one could replace it');
@@ -128,7 +140,7 @@ export class Transport {
       if (error instanceof AittaError) error.mayHaveTakenEffect ||= call.mayHaveTakenEffect;
       throw error;
     } finally {
-      await call.sleep(call.settledAt - now()).finally(() => signal?.removeEventListener('abort', onAbort));
+      await call.sleep(call.settledAt - now()).finally(unsubscribe);
     }
   }
 

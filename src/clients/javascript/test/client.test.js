@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { EventEmitter, once } from 'node:events';
+import { EventEmitter, getEventListeners, once } from 'node:events';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { inspect, promisify } from 'node:util';
@@ -158,7 +158,7 @@ test('a refused connection has no effect', async () => {
 test('an abort closes the connection', async (t) => {
   const { url, requests, nextRequest } = await node(t, freeze);
   const caller = new AbortController();
-  const read = new Client(url).get('b', 'k', { signal: caller.signal, deadline: 2 ** 30 });
+  const read = new Client(url).get('b', 'k', { signal: caller.signal, deadline: 600_000 });
   await nextRequest();
   caller.abort();
   await assert.rejects(read, { name: 'AbortError' });
@@ -180,7 +180,7 @@ test('a feed resumes from its last mark, reports a reset, and closes with its lo
 test('nothing keeps the process alive after its calls', async (t) => {
   const { url } = await node(t, written, feed('{"cursor":"c"}\n'));
   const program = `
-    const client = new (await import('${new URL('../lib/index.js', import.meta.url)}')).Client('${url}', { deadline: 2 ** 30 });
+    const client = new (await import('${new URL('../lib/index.js', import.meta.url)}')).Client('${url}', { deadline: 600_000 });
     await client.update('b', 'k', () => null).catch(() => {});
     for await (const event of client.watch('b', { silence: 2 ** 30 })) break;
     console.log(process.getActiveResourcesInfo().includes('Timeout'));`;
@@ -246,6 +246,21 @@ test('a batch reports each failure, and waits for a write that might still run',
   const errors = await world.run(world.client.batch(['x', 'y'].map((key) => ({ op: 'delete', bucket: 'b', key }))));
   assert.deepEqual(errors.map((error) => [error.name, error.mayHaveTakenEffect]), [['QuotaExceededError', false], ['QuorumNotMetError', true]]);
   assert.equal(world.time, 5000);
+});
+
+test('calls that share a signal add one listener to it, and remove it again', async (t) => {
+  const world = simulate(t, () => never);
+  const { signal } = new AbortController();
+  const calls = Promise.allSettled(Array.from({ length: 20 }, () => world.client.get('b', 'k', { signal })));
+  await new Promise(setImmediate);
+  assert.equal(getEventListeners(signal, 'abort').length, 1);
+  await world.run(calls);
+  assert.equal(getEventListeners(signal, 'abort').length, 0);
+});
+
+test('a call cannot outlive its idempotency key', async (t) => {
+  const world = simulate(t, () => never);
+  await assert.rejects(world.run(world.client.increment('b', 'k', 1, { deadline: 600_001 })), TypeError);
 });
 
 test('an aborted write holds back later writes of its key only', async (t) => {
