@@ -1,14 +1,9 @@
 package shop;
 
-import aitta.client.KeyOperations;
-import aitta.client.WriteOptions;
-import aitta.core.model.Key;
-import java.time.Instant;
-import java.util.Comparator;
-import java.util.List;
-import java.util.UUID;
-import java.util.function.Supplier;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpSession;
 import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -17,48 +12,42 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** Keeps sessions that expire a fixed time after the login, however often they change. */
+/** Uses the ordinary {@link HttpSession}, which {@link AittaSessionRepository} stores. */
 @RestController
 class Sessions {
-  record Session(String user, String language, Instant changed) {}
+  record Visitor(String user, String language) {}
 
-  private final Supplier<KeyOperations> keys;
-  private final WriteOptions expiring;
-
-  Sessions(Supplier<KeyOperations> keys, Shop.Settings settings) {
-    this.keys = keys;
-    this.expiring = WriteOptions.DEFAULT.ttl(settings.sessionTtl());
+  /** Changes the id, so that an id that an attacker has planted is never logged in. */
+  @PostMapping("/session")
+  void logIn(@RequestParam String user, HttpServletRequest request) {
+    if (request.getSession(false) != null) {
+      request.changeSessionId();
+    }
+    request.getSession().setAttribute("user", user);
   }
 
-  /** Returns the id of the new session. */
-  @PostMapping("/sessions")
-  String logIn(@RequestParam String user) {
-    String id = UUID.randomUUID().toString();
-    keys.get().putJson(key(id), new Session(user, "en", Instant.now()), expiring);
-    return id;
+  @GetMapping("/session")
+  Visitor get(HttpServletRequest request) {
+    HttpSession session = existing(request);
+    return new Visitor(
+        (String) session.getAttribute("user"), (String) session.getAttribute("language"));
   }
 
-  @GetMapping("/sessions/{id}")
-  Session get(@PathVariable String id) {
-    var siblings = keys.get().get(key(id)).values();
-    return latest(siblings.stream().map(value -> value.asJson(Session.class)).toList());
+  @PutMapping("/session/language/{language}")
+  void setLanguage(@PathVariable String language, HttpServletRequest request) {
+    existing(request).setAttribute("language", language);
   }
 
-  /** If the session has expired, the merge function throws, so that nothing is written. */
-  @PutMapping("/sessions/{id}/language/{language}")
-  void setLanguage(@PathVariable String id, @PathVariable String language) {
-    Instant now = Instant.now();
-    keys.get()
-        .updateJson(key(id), Session.class, old -> new Session(latest(old).user(), language, now));
+  @DeleteMapping("/session")
+  void logOut(HttpServletRequest request) {
+    existing(request).invalidate();
   }
 
-  private static Session latest(List<Session> siblings) {
-    return siblings.stream()
-        .max(Comparator.comparing(Session::changed))
-        .orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND));
-  }
-
-  private static Key key(String id) {
-    return Key.of("sessions", id);
+  private static HttpSession existing(HttpServletRequest request) {
+    HttpSession session = request.getSession(false);
+    if (session == null) {
+      throw new ResponseStatusException(HttpStatus.UNAUTHORIZED);
+    }
+    return session;
   }
 }

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
@@ -22,6 +24,7 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * with OpenTelemetry needs only {@link #traced}.
  */
 @Component
+@Order(Ordered.HIGHEST_PRECEDENCE) // The trace also covers the filter that saves sessions.
 class Tracing extends OncePerRequestFilter {
   /** Returns a view whose calls carry the trace context of the current thread. */
   static KeyOperations traced(AittaClient client) {
