@@ -99,6 +99,17 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>src/clients</directory>
+      <outputDirectory>client</outputDirectory>
+      <excludes>
+        <exclude>**/__pycache__/**</exclude>
+        <exclude>**/node_modules/**</exclude>
+        <exclude>*/.*/**</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>conf</directory>
       <!-- The build copies these options into the launcher, so editing an installed copy would have no effect. -->
       <excludes>

@@ -65,6 +65,9 @@ class ArchiveIT {
     assertThat(run("chmod -R a-w %s; ln -s %1$s/bin/aitta link; ./link --version".formatted(NAME)))
         .startsWith(Build.CURRENT.toString());
 
+    ClientPackages.install(
+        home.resolve(NAME).resolve("client"), Files.createDirectory(home.resolve("application")));
+
     PastedBlock node = paste(block("bin/aitta node").commands());
     try {
       await("the node to start")
