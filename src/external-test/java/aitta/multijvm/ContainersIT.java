@@ -120,6 +120,21 @@ class ContainersIT {
   }
 
   @Test
+  void composeFileForTestsStartsOneNode() throws Exception {
+    TestingPageIT.extract(folder);
+    String rendered = shell("docker-compose -f " + folder + "/compose.yaml config --format json");
+    JsonNode service = Json.MAPPER.readTree(rendered).at("/services/aitta");
+    writeHosts(List.of("aitta"));
+    Container container = service(service, 0);
+    nodes.add(image.start(container, withTestLimits(image.command(List.of(), List.of()))));
+    awaitHealthy(container, nodes.get(0));
+
+    String url = " --url=http://aitta:" + service.at("/ports/0/target");
+    exec(container, "aitta put carts anna rye" + url);
+    assertThat(exec(container, "aitta get carts anna" + url)).isEqualTo("rye");
+  }
+
+  @Test
   void kubernetesClusterRestoresADeletedBucketAndScalesUpAndDown() throws Exception {
     JsonNode set = only("StatefulSet", shell("kubectl kustomize docker/kubernetes-example"));
     JsonNode job = only("Job", shell("kubectl kustomize docker/kubernetes-example/restore"));
