@@ -21,11 +21,12 @@ final class ClientPackages {
   static void install(Path clients, Path application) throws IOException, InterruptedException {
     Installed.requireProgram("npm", "npm");
     Installed.requireFile(DEBIAN_PACKAGES.resolve("pip"), "python3-pip");
+    Installed.requireFile(DEBIAN_PACKAGES.resolve("flit_core"), "flit");
     Installed.requireFile(DEBIAN_PACKAGES.resolve("urllib3"), "python3-urllib3");
     run(
         application,
         """
-        python3 -m pip install --no-index --no-deps --target "$PYTHONPATH" '%1$s/python'
+        python3 -m pip install --no-index --no-deps --no-build-isolation --target "$PYTHONPATH" '%1$s/python'
         npm install --offline --no-audit --prefix . --install-links '%1$s/javascript'
         python3 -c 'import aitta'
         node --input-type=module --eval 'import "aitta"'
