@@ -66,10 +66,7 @@ public final class FaultyProxy implements AutoCloseable {
     if (step instanceof Forward forward) {
       forward.before().run();
       HttpResponse<byte[]> response = forward(exchange, target, body);
-      response
-          .headers()
-          .firstValue("ETag")
-          .ifPresent(etag -> exchange.getResponseHeaders().add("ETag", etag));
+      copyHeaders(response, exchange);
       int length = response.body().length;
       exchange.sendResponseHeaders(response.statusCode(), length == 0 ? -1 : length);
       if (length > 0) {
@@ -78,6 +75,7 @@ public final class FaultyProxy implements AutoCloseable {
     } else if (step instanceof AbortFeed) {
       HttpResponse<byte[]> response =
           forward(exchange, target.replaceFirst("&wait=\\w+", ""), body);
+      copyHeaders(response, exchange);
       exchange.sendResponseHeaders(response.statusCode(), 0);
       exchange.getResponseBody().write(response.body());
       exchange.getResponseBody().write("{\"key\":\"ha".getBytes(StandardCharsets.UTF_8));
@@ -90,6 +88,15 @@ public final class FaultyProxy implements AutoCloseable {
       exchange.sendResponseHeaders(503, -1);
     }
     exchange.close();
+  }
+
+  private static void copyHeaders(HttpResponse<?> response, HttpExchange exchange) {
+    for (String name : List.of("Aitta-Context", "Content-Type", "ETag")) {
+      response
+          .headers()
+          .firstValue(name)
+          .ifPresent(value -> exchange.getResponseHeaders().add(name, value));
+    }
   }
 
   private HttpResponse<byte[]> forward(HttpExchange exchange, String target, byte[] body)

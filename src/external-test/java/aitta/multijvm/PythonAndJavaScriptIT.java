@@ -24,7 +24,6 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -33,9 +32,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,11 +45,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Extracts the programs from python-and-javascript.md and runs them against one node that requires
- * a token and TLS.
+ * Installs the Python and JavaScript packages, and runs the programs of python-and-javascript.md
+ * against one node that requires a token and TLS.
  */
 @AcceptanceTest
 @Tag("external")
@@ -71,9 +74,8 @@ class PythonAndJavaScriptIT {
   private static String reader;
 
   @BeforeAll
-  static void start() throws IOException {
-    Installed.requireFile(Path.of("/usr/lib/python3/dist-packages/requests"), "python3-requests");
-    Installed.requireNpmPackage("typescript");
+  static void start() throws Exception {
+    ClientPackages.install(Path.of("src/clients"), folder);
     for (MatchResult program : PROGRAM.matcher(Files.readString(PAGE)).results().toList()) {
       Files.writeString(folder.resolve(program.group(2)), program.group(1));
     }
@@ -106,23 +108,65 @@ class PythonAndJavaScriptIT {
     }
   }
 
-  /** These commands include generating a client, compiling it and running a program with it. */
+  /** These commands generate and compile a client, which the test then uses. */
   @Test
   void commandsPrintTheDocumentedOutput() throws Exception {
     assertThat(GENERATOR).as("the generator; 'mvn -Pexternal verify' fetches it").exists();
-    Path generator =
-        Files.createSymbolicLink(
-            folder.resolve(GENERATOR.getFileName()), GENERATOR.toAbsolutePath());
-    Path modules =
-        Files.createSymbolicLink(
-            folder.resolve("node_modules"), Path.of("node_modules").toAbsolutePath());
+    Files.copy(GENERATOR, folder.resolve(GENERATOR.getFileName()));
+    ClientPackages.addTypeScript(folder);
     List<ShellBlock> blocks = ShellBlock.of(PAGE);
     // The first block sets the variables, for which this test has its own values.
     for (ShellBlock block : blocks.subList(1, blocks.size())) {
       assertThat(run(nodes.url(0), block.commands())).isEqualTo(block.expectedOutput().strip());
     }
-    Files.delete(generator);
-    Files.delete(modules);
+    Files.copy(
+        Path.of("src/external-test/resources/aitta/multijvm/photo.mjs"),
+        folder.resolve("photo.mjs"));
+    assertThat(run(nodes.url(0), "node photo.mjs").lines())
+        .containsExactly("404", "300 ffd800 ffd801", "200 ffd802", "barn%2Fdoor.jpg");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"python, python3, readme.py", "js, node, readme.mjs"})
+  void programInTheReadmeReadsItsWrite(String language, String interpreter, String file)
+      throws Exception {
+    Matcher block =
+        Pattern.compile("(?ms)^```" + language + "\n(.*?)^```")
+            .matcher(Files.readString(Path.of("README.md")));
+    assertThat(block.find()).isTrue();
+    Files.writeString(
+        folder.resolve(file), block.group(1).replaceAll("http://127.0.0.1:\\d+", nodes.url(0)));
+
+    assertThat(run(nodes.url(0), interpreter + " " + file))
+        .isEqualToIgnoringWhitespace("['six sacks']");
+  }
+
+  @Test
+  void flaskSessionKeepsParallelChangesAndStaysLoggedOut() throws Exception {
+    Installed.requireFile(Path.of("/usr/lib/python3/dist-packages/flask"), "python3-flask");
+    Files.writeString(
+        folder.resolve("visit.py"),
+        """
+        import flask
+        from shop import app, sessions
+
+        browser = app.test_client(use_cookies=False)
+        cookie = {"Cookie": browser.post("/login/dora").headers["Set-Cookie"].split(";")[0]}
+        print(*browser.post("/cart/rye", headers=cookie).json)
+        with app.test_request_context(headers=cookie):
+            first, second = (sessions.open_session(app, flask.request) for _ in range(2))
+        first["theme"], second["language"] = "dark", "fi"
+        for session in first, second:
+            sessions.save_session(app, session, flask.Response())
+        with app.test_request_context(headers=cookie):
+            print(*sorted(flask.session))
+        print(browser.post("/logout", headers=cookie).status_code)
+        sessions.save_session(app, first, flask.Response())
+        print(browser.get("/cart", headers=cookie).status_code)
+        """);
+
+    assertThat(run(nodes.url(0), "python3 visit.py").lines())
+        .containsExactly("rye", "language theme user", "204", "401");
   }
 
   @ParameterizedTest
@@ -147,9 +191,8 @@ class PythonAndJavaScriptIT {
     assertThat(send("GET", cart, "").body()).isEqualTo("pears\nplums\nrye\näpfel");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"python3 book.py", "node book.mjs"})
-  void bookingTakesOneSeatDespiteRivalsAndALostResponse(String program) throws Exception {
+  @Test
+  void bookingTakesOneSeatDespiteRivalsAndALostResponse() throws Exception {
     String event = Paths.fresh("event");
     String path = "/v1/buckets/events/keys/" + event;
     try (FaultyProxy proxy =
@@ -161,8 +204,9 @@ class PythonAndJavaScriptIT {
             new Forward(),
             new Forward(() -> send("PUT", path, "[\"ben\",\"cleo\"]")),
             new Forward(),
-            new LoseResponse())) {
-      assertThat(run(proxy.url() + "," + nodes.url(0), program + " " + event + " anna"))
+            new LoseResponse(),
+            new Forward())) {
+      assertThat(run(proxy.url(), "python3 book.py " + event + " anna"))
           .isEqualTo("anna has seat 3");
       assertThat(proxy.hasRunAllSteps()).isTrue();
     }
@@ -170,9 +214,8 @@ class PythonAndJavaScriptIT {
         .isEqualToIgnoringWhitespace("[\"ben\",\"cleo\",\"anna\"]");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"python3 watch.py", "node watch.mjs"})
-  void feedReaderResumesAfterARestartAndABrokenConnection(String program) throws Exception {
+  @Test
+  void feedReaderResumesAfterARestartAndABrokenConnection() throws Exception {
     String bucket = Paths.fresh("feed");
     String keys = "/v1/buckets/" + bucket + "/keys/";
     send("PUT", keys + "old", "1");
@@ -182,8 +225,9 @@ class PythonAndJavaScriptIT {
     String cursor = saveCursor(bucket, caughtUp.get(caughtUp.size() - 1));
     send("PUT", keys + "while%20stopped", "2");
 
-    try (FaultyProxy proxy = new FaultyProxy(http, nodes.url(0), new AbortFeed())) {
-      PastedBlock watch = start(proxy.url() + "," + nodes.url(0), program + " " + bucket);
+    AbortFeed[] always = Collections.nCopies(10_000, new AbortFeed()).toArray(AbortFeed[]::new);
+    try (FaultyProxy proxy = new FaultyProxy(http, nodes.url(0), always)) {
+      PastedBlock watch = start(proxy.url(), "python3 watch.py " + bucket);
       try {
         awaitOutput(watch, "changed while stopped");
         send("DELETE", keys + "while%20stopped", "");
@@ -196,9 +240,8 @@ class PythonAndJavaScriptIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"python3 watch.py", "node watch.mjs"})
-  void feedReaderStartsFromScratchWhenItsCursorHasExpired(String program) throws Exception {
+  @Test
+  void feedReaderStartsFromScratchWhenItsCursorHasExpired() throws Exception {
     String bucket = Paths.fresh("feed");
     saveCursor(
         bucket,
@@ -210,7 +253,7 @@ class PythonAndJavaScriptIT {
     makeStrong(bucket); // This change expires all cursors of the bucket.
     send("PUT", "/v1/buckets/" + bucket + "/keys/rye", "1");
 
-    PastedBlock watch = start(nodes.url(0), program + " " + bucket);
+    PastedBlock watch = start(nodes.url(0), "python3 watch.py " + bucket);
     try {
       awaitOutput(watch, "reset\nchanged rye");
     } finally {
@@ -228,7 +271,7 @@ class PythonAndJavaScriptIT {
       page.navigate(origin("localhost") + "/watch.html");
       Locator status = page.locator("pre");
       follow(page, reader + "x");
-      assertThat(status).containsText("returned 401");
+      assertThat(status).containsText("RefusedError");
       follow(page, reader);
       assertThat(status).hasText("first");
       send("PUT", "/v1/buckets/orders/keys/second", "2");
@@ -238,14 +281,14 @@ class PythonAndJavaScriptIT {
       String merge =
           """
           async ([url, token]) => {
-            const request = (await import('./aitta.mjs')).connect(url, token);
-            const siblings = await request('GET', '/v1/buckets/carts/keys/web', [300]);
-            const headers = { 'Aitta-Context': siblings.headers.get('Aitta-Context') };
-            const body = (await siblings.json()).siblings.map((one) => atob(one.value)).sort().join();
-            await request('PUT', '/v1/buckets/carts/keys/web', [204], { headers, body });
-            return (await request('GET', '/v1/buckets/carts/keys/web', [200])).text();
+            const client = new (await import('./node_modules/aitta/lib/index.js')).Client(url, { token });
+            await client.update('carts', 'web', ({ values }) => values.map((value) => value.text()).sort().join(), { ttl: '1h' });
+            await client.update('carts', 'web', (read) => read.single().text());
+            const { value, expires } = await client.get('carts', 'web');
+            return [value.text(), expires instanceof Date, await client.increment('events', 'visits', 2n ** 62n)].join(' ');
           }""";
-      assertThat(page.evaluate(merge, List.of(nodes.url(0), writer))).isEqualTo("oats,rye");
+      assertThat(page.evaluate(merge, List.of(nodes.url(0), writer)))
+          .isEqualTo("oats,rye true 4611686018427387904");
 
       // Under another host name, the same web server is an origin that the node does not allow.
       page.navigate(origin("127.0.0.1") + "/watch.html");
@@ -270,7 +313,7 @@ class PythonAndJavaScriptIT {
   private static void serveFile(HttpExchange exchange) throws IOException {
     try (exchange) {
       String name = exchange.getRequestURI().getPath().substring(1);
-      if (!name.matches("\\w+\\.(html|mjs)")) {
+      if (!name.matches("[\\w/]+\\.(html|js)")) {
         exchange.sendResponseHeaders(404, -1);
         return;
       }
@@ -331,14 +374,17 @@ class PythonAndJavaScriptIT {
 
   private static PastedBlock start(String urls, String commands) throws IOException {
     String ca = nodes.authority.authorities().toString();
-    Map<String, String> environment =
+    Map<String, String> environment = new HashMap<>(ClientPackages.environment(folder));
+    environment.putAll(
         Map.of(
-            "AITTA_URL", urls,
-            "AITTA_TOKEN", writer,
-            "AITTA_TLS_CA", ca,
-            "NODE_EXTRA_CA_CERTS", ca,
-            // Only Debian's Python finds Debian's packages.
-            "PATH", "/usr/bin" + File.pathSeparator + System.getenv("PATH"));
+            "AITTA_URL",
+            urls,
+            "AITTA_TOKEN",
+            writer,
+            "AITTA_TLS_CA",
+            ca,
+            "NODE_EXTRA_CA_CERTS",
+            ca));
     return PastedBlock.start(PastedBlock.Shell.BASH, folder, environment, commands + "\n");
   }
 
