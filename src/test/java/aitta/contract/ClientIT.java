@@ -108,6 +108,23 @@ class ClientIT {
   }
 
   @Test
+  void updateVersionsShowsAConcurrentDelete() {
+    Key key = key("deleted");
+    client.put(key, Value.text("old"), PLAIN.w("all"));
+    WriteOptions concurrent = PLAIN.after(client.get(key)).w("all");
+    client.put(key, Value.text("new"), concurrent);
+    client.delete(key, concurrent);
+    ReadResult merged =
+        client.updateVersions(
+            key,
+            versions ->
+                versions.stream().anyMatch(StoredVersion::isDeleted) ? Value.text("gone") : null,
+            ReadOptions.DEFAULT,
+            PLAIN);
+    assertThat(merged.single()).contains(Value.text("gone"));
+  }
+
+  @Test
   void emptyContextCreatesSiblingsAndReadContextReconcilesThem() {
     Key key = key("siblings");
     WriteResult first = client.put(key, Value.text("one"), PLAIN.beside());
