@@ -171,23 +171,30 @@ class MonitoringIT {
           .assertFires(folder, DOWN, UNREACHABLE, DEMANDING);
 
       kill(cluster.node(1), first);
-      try (RespClient redis = first.redis()) {
-        for (BooleanSupplier fails :
-            List.<BooleanSupplier>of(
-                () -> http.put(eventual, "1").status() == 503,
-                () -> http.get(strong).status() == 503,
-                () -> redis.ask("GET", "key").startsWith("-CLUSTERDOWN"))) {
-          recordOnce(fails)
-              .repeat(FAULT)
-              .assertFires(
-                  folder,
-                  DOWN,
-                  UNREACHABLE,
-                  "AittaCritical no-majority",
-                  "AittaRequestsFailing unavailable");
-        }
+      for (BooleanSupplier fails :
+          List.<BooleanSupplier>of(
+              () -> http.put(eventual, "1").status() == 503,
+              () -> http.get(strong).status() == 503,
+              () -> isClusterDown(first))) {
+        recordOnce(fails)
+            .repeat(FAULT)
+            .assertFires(
+                folder,
+                DOWN,
+                UNREACHABLE,
+                "AittaCritical no-majority",
+                "AittaRequestsFailing unavailable");
       }
       lint();
+    }
+  }
+
+  /** Uses a new connection, because a node without a majority closes its Redis connections. */
+  private static boolean isClusterDown(TestNode node) {
+    try (RespClient redis = node.redis()) {
+      return String.valueOf(redis.ask("GET", "key")).startsWith("-CLUSTERDOWN");
+    } catch (UncheckedIOException closed) {
+      return false;
     }
   }
 

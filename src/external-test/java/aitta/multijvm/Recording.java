@@ -109,7 +109,10 @@ final class Recording {
     samples.forEach(sample -> names.addAll(sample.keySet()));
     Map<String, String> series = new TreeMap<>();
     for (String name : names) {
-      if (rules.contains(Scrape.nameOf(name)) && !OF_THE_MACHINE.matcher(name).lookingAt()) {
+      // This alert begins after a minute of real time, which only a slow machine spends on a fault.
+      boolean isOfTheMachine =
+          OF_THE_MACHINE.matcher(name).lookingAt() || name.contains("kind=\"no-quorums\"");
+      if (rules.contains(Scrape.nameOf(name)) && !isOfTheMachine) {
         series.put(
             name,
             samples.stream()
