@@ -154,7 +154,7 @@ class AittaSessionRepository implements SessionRepository<AittaSessionRepository
       return id;
     }
 
-    /** Ends the old id at once, because Spring saves nothing if the request goes on to log out. */
+    /** Ends the old id at once, because Spring saves nothing if the request then logs out. */
     @Override
     public String changeSessionId() {
       deleteById(id);
