@@ -7,8 +7,8 @@ import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.Command.Handler;
 import aitta.server.frontend.redis.channel.Channels;
-import aitta.server.frontend.redis.channel.Topic;
-import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.channel.PubSubTopic;
+import aitta.server.frontend.redis.channel.PubSubTopic.Kind;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -74,7 +74,7 @@ final class ChannelCommands {
 
   private static CompletionStage<Reply> publish(Invocation call, boolean isSharded) {
     call.arguments().forEach(call::checkSize);
-    Topic.checkPublishable(call.bytes(1));
+    PubSubTopic.checkPublishable(call.bytes(1));
     Notice.Published message =
         new Notice.Published(call.session().bucket(), isSharded, call.bytes(1), call.bytes(2));
     return call.channels().publish(message).thenApply(Reply::of);
@@ -92,7 +92,7 @@ final class ChannelCommands {
       throw new RedisError(
           "ERR pattern is too long; the limit is " + Key.MAX_NAME_BYTES + " bytes");
     }
-    List<Topic> topics =
+    List<PubSubTopic> topics =
         names.stream().map(name -> channels.topic(session.bucket(), kind, name)).toList();
     Subscriptions subscriptions = session.subscriptions();
     subscriptions.reserve(topics);
@@ -101,7 +101,7 @@ final class ChannelCommands {
         .thenApply(
             done ->
                 out -> {
-                  for (Topic topic : topics) {
+                  for (PubSubTopic topic : topics) {
                     subscriptions.add(channels, topic);
                     confirm(call, subscriptions, kind, topic.bytes(), out);
                   }
@@ -111,7 +111,9 @@ final class ChannelCommands {
   private static CompletionStage<Reply> unsubscribe(Invocation call, Kind kind) {
     Subscriptions subscriptions = call.session().subscriptions();
     List<byte[]> names =
-        call.size() > 1 ? call.from(1) : subscriptions.of(kind).stream().map(Topic::bytes).toList();
+        call.size() > 1
+            ? call.from(1)
+            : subscriptions.of(kind).stream().map(PubSubTopic::bytes).toList();
     Reply confirmations =
         out -> {
           for (byte[] name : names) {

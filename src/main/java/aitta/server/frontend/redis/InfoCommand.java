@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.channel.Channels;
-import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.channel.PubSubTopic.Kind;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.security.Principal;

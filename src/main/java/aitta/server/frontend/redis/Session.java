@@ -4,7 +4,7 @@ import aitta.api.ClientName;
 import aitta.core.fairness.Tenant;
 import aitta.core.model.RedisBuckets;
 import aitta.server.frontend.connection.ClientConnection;
-import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.channel.PubSubTopic.Kind;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.support.security.AuditEvent;

@@ -3,8 +3,8 @@ package aitta.server.frontend.redis;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.channel.Listener;
-import aitta.server.frontend.redis.channel.Topic;
-import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.channel.PubSubTopic;
+import aitta.server.frontend.redis.channel.PubSubTopic.Kind;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.RespWriter;
 import java.util.ArrayDeque;
@@ -47,14 +47,14 @@ final class Subscriptions implements Listener {
   private static final int PATTERN_PART = 2 << 10; // bytes of overhead per 64 bytes of a pattern
   private static final int MESSAGE = 64;
 
-  private record PendingMessage(Topic topic, Notice.Published message) {
+  private record PendingMessage(PubSubTopic topic, Notice.Published message) {
     long bytes() {
       return MESSAGE + (long) message.channel().length + message.message().length;
     }
   }
 
   private final Session session;
-  private final Map<Topic, Channels> topics = new ConcurrentHashMap<>();
+  private final Map<PubSubTopic, Channels> topics = new ConcurrentHashMap<>();
   private int sharded; // the number of sharded channels among the topics
   private ConnectionMemory.@Nullable Loan loan; // null while there are no subscriptions
   private RedisTraffic.@Nullable WaiterSlot slot; // null whenever the loan is
@@ -74,7 +74,7 @@ final class Subscriptions implements Listener {
   }
 
   /** Returns the subscribed topics of one kind. */
-  List<Topic> of(Kind kind) {
+  List<PubSubTopic> of(Kind kind) {
     return topics.keySet().stream().filter(topic -> topic.kind() == kind).toList();
   }
 
@@ -86,7 +86,7 @@ final class Subscriptions implements Listener {
     return isSharded ? sharded : topics.size() - sharded;
   }
 
-  private static long bytes(Topic topic) {
+  private static long bytes(PubSubTopic topic) {
     int length = topic.name().length();
     return TOPIC + length + (topic.kind() == Kind.PATTERN ? PATTERN_PART * (length / 64 + 1) : 0);
   }
@@ -97,8 +97,8 @@ final class Subscriptions implements Listener {
    *
    * @throws RedisError if there is not enough memory, or if that limit is reached
    */
-  void reserve(Collection<Topic> more) {
-    Set<Topic> added = new HashSet<>(more);
+  void reserve(Collection<PubSubTopic> more) {
+    Set<PubSubTopic> added = new HashSet<>(more);
     added.removeAll(topics.keySet());
     if (loan == null) {
       slot = session.runner().traffic().reserveWaiterSlot(session.tenant());
@@ -114,7 +114,7 @@ final class Subscriptions implements Listener {
   }
 
   /** Subscribes to a topic. The caller must have called {@link #reserve} for it. */
-  void add(Channels channels, Topic topic) {
+  void add(Channels channels, PubSubTopic topic) {
     if (topics.put(topic, channels) == null) {
       sharded += topic.kind() == Kind.SHARDED ? 1 : 0;
       channels.listen(topic, this);
@@ -124,7 +124,7 @@ final class Subscriptions implements Listener {
   /** Unsubscribes from a topic. All topics of a connection belong to the same database. */
   void remove(Kind kind, byte[] name) {
     String bucket = topics.isEmpty() ? "" : topics.keySet().iterator().next().bucket();
-    Topic topic = new Topic(bucket, kind, name);
+    PubSubTopic topic = new PubSubTopic(bucket, kind, name);
     Channels channels = topics.remove(topic);
     if (channels != null) {
       channels.leave(topic, this);
@@ -156,7 +156,7 @@ final class Subscriptions implements Listener {
   }
 
   @Override
-  public void take(Topic topic, Notice.Published message) {
+  public void take(PubSubTopic topic, Notice.Published message) {
     PendingMessage next = new PendingMessage(topic, message);
     synchronized (this) {
       if (isLost) {

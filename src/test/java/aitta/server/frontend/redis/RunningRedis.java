@@ -6,7 +6,7 @@ import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.http.FakeStore;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.redis.channel.ConnectedChannels;
-import aitta.server.frontend.redis.channel.Topic;
+import aitta.server.frontend.redis.channel.PubSubTopic;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.support.config.Settings;
@@ -169,7 +169,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
 
   private boolean hasNoClients() {
     return traffic.sessions().isEmpty()
-        && Stream.of(Topic.Kind.values()).allMatch(kind -> channels.of(0).count(kind) == 0);
+        && Stream.of(PubSubTopic.Kind.values()).allMatch(kind -> channels.of(0).count(kind) == 0);
   }
 
   /** Makes the scripts of the current test time out after a fixed amount of work. */

@@ -6,7 +6,7 @@ import aitta.core.strong.row.Notice;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.channel.PubSubTopic.Kind;
 import aitta.server.frontend.redis.command.Glob;
 import aitta.server.support.config.TimeLimits;
 import java.nio.charset.StandardCharsets;
@@ -89,32 +89,32 @@ public final class Channels {
         new Notice.Published(
             "redis-0",
             false,
-            Topic.SWITCH_MASTER.getBytes(StandardCharsets.US_ASCII),
+            PubSubTopic.SWITCH_MASTER.getBytes(StandardCharsets.US_ASCII),
             message.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Returns the topic that a channel name or pattern denotes in the given database. */
-  public Topic topic(String bucket, Kind kind, byte[] name) {
-    return new Topic(sharing.apply(bucket), kind, name);
+  public PubSubTopic topic(String bucket, Kind kind, byte[] name) {
+    return new PubSubTopic(sharing.apply(bucket), kind, name);
   }
 
   /**
    * Asks all reachable nodes to forward messages on these topics to this node. The stage completes
    * once they have responded or timed out.
    */
-  public CompletionStage<Void> expect(Collection<Topic> topics) {
+  public CompletionStage<Void> expect(Collection<PubSubTopic> topics) {
     return interests.want(topics);
   }
 
   /** Subscribes a listener to all future messages on a topic. Call {@link #expect} first. */
-  public void listen(Topic topic, Listener listener) {
+  public void listen(PubSubTopic topic, Listener listener) {
     listeners.add(topic, listener);
     // Announce the topic again, because the announcement from expect() may have been withdrawn
     // since.
     interests.want(List.of(topic));
   }
 
-  public void leave(Topic topic, Listener listener) {
+  public void leave(PubSubTopic topic, Listener listener) {
     listeners.remove(topic, listener);
   }
 

@@ -9,5 +9,5 @@ public interface Listener {
    *
    * @param topic the subscription that matched: the message's channel, or a pattern
    */
-  void take(Topic topic, Notice.Published message);
+  void take(PubSubTopic topic, Notice.Published message);
 }

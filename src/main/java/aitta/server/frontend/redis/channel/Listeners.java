@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis.channel;
 
 import aitta.core.strong.row.Notice;
-import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.channel.PubSubTopic.Kind;
 import aitta.server.frontend.redis.command.Glob;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /** The Pub/Sub subscribers on this node, indexed by topic. This class is thread-safe. */
 final class Listeners {
-  private final Map<Topic, Set<Listener>> byTopic = new ConcurrentHashMap<>();
-  private final Map<Topic, Glob> patterns = new ConcurrentHashMap<>();
+  private final Map<PubSubTopic, Set<Listener>> byTopic = new ConcurrentHashMap<>();
+  private final Map<PubSubTopic, Glob> patterns = new ConcurrentHashMap<>();
   // the number of subscribed topics in each hash slot
-  private final AtomicIntegerArray topics = new AtomicIntegerArray(Topic.SLOTS);
+  private final AtomicIntegerArray topics = new AtomicIntegerArray(PubSubTopic.SLOTS);
 
-  void add(Topic topic, Listener listener) {
+  void add(PubSubTopic topic, Listener listener) {
     byTopic.compute(
         topic,
         (same, known) -> {
@@ -35,7 +35,7 @@ final class Listeners {
         });
   }
 
-  void remove(Topic topic, Listener listener) {
+  void remove(PubSubTopic topic, Listener listener) {
     byTopic.computeIfPresent(
         topic,
         (same, all) -> {
@@ -51,9 +51,9 @@ final class Listeners {
 
   /** Delivers a message to every matching subscription, and returns the number of deliveries. */
   long deliver(Notice.Published message) {
-    long count = deliver(Topic.of(message), message);
+    long count = deliver(PubSubTopic.of(message), message);
     if (!message.isSharded()) {
-      for (Map.Entry<Topic, Glob> pattern : patterns.entrySet()) {
+      for (Map.Entry<PubSubTopic, Glob> pattern : patterns.entrySet()) {
         if (pattern.getKey().bucket().equals(message.bucket())
             && pattern.getValue().matches(message.channel())) {
           count += deliver(pattern.getKey(), message);
@@ -63,7 +63,7 @@ final class Listeners {
     return count;
   }
 
-  private long deliver(Topic topic, Notice.Published message) {
+  private long deliver(PubSubTopic topic, Notice.Published message) {
     long count = 0;
     for (Listener listener : byTopic.getOrDefault(topic, Set.of())) {
       listener.take(topic, message);
@@ -73,12 +73,12 @@ final class Listeners {
   }
 
   /**
-   * Returns the slots ({@link Topic#slot}) in which at least one topic has a subscriber on this
-   * node.
+   * Returns the slots ({@link PubSubTopic#slot}) in which at least one topic has a subscriber on
+   * this node.
    */
   BitSet slots() {
-    BitSet slots = new BitSet(Topic.SLOTS);
-    for (int i = 0; i < Topic.SLOTS; i++) {
+    BitSet slots = new BitSet(PubSubTopic.SLOTS);
+    for (int i = 0; i < PubSubTopic.SLOTS; i++) {
       slots.set(i, topics.get(i) > 0);
     }
     return slots;
@@ -99,7 +99,8 @@ final class Listeners {
   Map<String, Long> find(String bucket, Kind kind, List<String> names, Glob pattern) {
     Map<String, Long> found = new HashMap<>();
     for (String name : names) {
-      found.put(name, (long) byTopic.getOrDefault(new Topic(bucket, kind, name), Set.of()).size());
+      found.put(
+          name, (long) byTopic.getOrDefault(new PubSubTopic(bucket, kind, name), Set.of()).size());
     }
     if (names.isEmpty()) {
       byTopic.forEach(

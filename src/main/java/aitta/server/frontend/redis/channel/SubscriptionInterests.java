@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 
 /**
  * Tracks which nodes may have subscribers for a channel, so that messages are forwarded only to
- * those nodes. Channel names are hashed into {@link Topic#SLOTS} slots, and each node announces the
- * slots in which it has subscribers. A new slot is announced immediately, and an unused slot is
- * withdrawn at a later {@link #refresh}. This class is thread-safe.
+ * those nodes. Channel names are hashed into {@link PubSubTopic#SLOTS} slots, and each node
+ * announces the slots in which it has subscribers. A new slot is announced immediately, and an
+ * unused slot is withdrawn at a later {@link #refresh}. This class is thread-safe.
  */
 final class SubscriptionInterests {
 
@@ -94,15 +94,15 @@ final class SubscriptionInterests {
   boolean isWanted(NodeId node, Notice.Published message) {
     Announcement announcement = byNode.get(node);
     return announcement == null
-        || announcement.slots().get(Topic.of(message).slot())
-        || !message.isSharded() && announcement.slots().get(Topic.OF_PATTERNS);
+        || announcement.slots().get(PubSubTopic.of(message).slot())
+        || !message.isSharded() && announcement.slots().get(PubSubTopic.OF_PATTERNS);
   }
 
   /**
    * Announces to the other nodes that this node has subscribers for these topics. The stage
    * completes once the other nodes have acknowledged the announcement or timed out.
    */
-  synchronized CompletionStage<Void> want(Collection<Topic> topics) {
+  synchronized CompletionStage<Void> want(Collection<PubSubTopic> topics) {
     topics.forEach(topic -> recent.set(topic.slot()));
     BitSet more = (BitSet) recent.clone();
     more.andNot(announced);

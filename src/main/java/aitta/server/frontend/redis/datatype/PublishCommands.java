@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.row.Notice;
-import aitta.server.frontend.redis.channel.Topic;
+import aitta.server.frontend.redis.channel.PubSubTopic;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
@@ -21,7 +21,7 @@ final class PublishCommands {
 
   /** Queues the message and replies 0, because no subscriber has received it yet. */
   private static Reply publish(CommandCall call, boolean isSharded) {
-    Topic.checkPublishable(call.bytes(1));
+    PubSubTopic.checkPublishable(call.bytes(1));
     call.objects()
         .addNotice(new Notice.Published(call.bucket(), isSharded, call.bytes(1), call.bytes(2)));
     return Reply.of(0);

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.strong.row.Notice;
-import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.channel.PubSubTopic.Kind;
 import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class ChannelsTest {
     private final Queue<String> all = new ConcurrentLinkedQueue<>();
 
     @Override
-    public void take(Topic topic, Notice.Published message) {
+    public void take(PubSubTopic topic, Notice.Published message) {
       all.add(new String(message.message(), StandardCharsets.US_ASCII));
     }
   }
@@ -51,7 +51,7 @@ class ChannelsTest {
 
   private RecordingSubscriber listen(int node, Kind kind, String name) {
     RecordingSubscriber subscriber = new RecordingSubscriber();
-    Topic topic = nodes.of(node).topic(BUCKET, kind, ascii(name));
+    PubSubTopic topic = nodes.of(node).topic(BUCKET, kind, ascii(name));
     join(nodes.of(node).expect(List.of(topic)));
     nodes.of(node).listen(topic, subscriber);
     return subscriber;

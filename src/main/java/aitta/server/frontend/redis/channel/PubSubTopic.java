@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * @param bucket the database to which the topic belongs
  * @param name the channel name or pattern, with one character per byte
  */
-public record Topic(String bucket, Kind kind, String name) {
+public record PubSubTopic(String bucket, Kind kind, String name) {
   /** The kinds of topics. Ordinals are sent between nodes, so the order must not change. */
   public enum Kind {
     CHANNEL,
@@ -31,7 +31,7 @@ public record Topic(String bucket, Kind kind, String name) {
   /** The slot reserved for all pattern subscriptions. */
   static final int OF_PATTERNS = 0;
 
-  public Topic(String bucket, Kind kind, byte[] name) {
+  public PubSubTopic(String bucket, Kind kind, byte[] name) {
     this(bucket, kind, new String(name, StandardCharsets.ISO_8859_1));
   }
 
@@ -46,8 +46,8 @@ public record Topic(String bucket, Kind kind, String name) {
     }
   }
 
-  static Topic of(Notice.Published message) {
-    return new Topic(
+  static PubSubTopic of(Notice.Published message) {
+    return new PubSubTopic(
         message.bucket(), message.isSharded() ? Kind.SHARDED : Kind.CHANNEL, message.channel());
   }
 
