@@ -38,14 +38,14 @@
     <!-- Compresses continuous backups. -->
     <zstd.version>1.6.0-3</zstd.version>
     <!-- Stores backups in S3-compatible object stores. -->
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.7</aws-sdk.version>
     <!-- The transport of the Java client. -->
-    <httpclient.version>5.6.6</httpclient.version>
+    <httpclient.version>5.7</httpclient.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Reads and writes tar archives for import and export. -->
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- Deletes directory trees and wraps streams. -->
-    <commons-io.version>2.20.0</commons-io.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <!-- Parses CSV files for import. -->
     <commons-csv.version>1.14.1</commons-csv.version>
     <!-- Reads PEM files, and creates the certificates that nodes derive from the cluster secret. -->
@@ -896,7 +896,7 @@
           -->
           <plugin>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
+            <version>3.2.0</version>
             <executions>
               <execution>
                 <id>hidden-variables</id>
