@@ -4,4 +4,4 @@ kind: Component
 images:
   - name: aitta
     newName: REGISTRY/aitta
-    newTag: 2.1.0
+    newTag: 2.2.0

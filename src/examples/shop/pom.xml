@@ -20,7 +20,7 @@
     <dependency>
       <groupId>aitta</groupId>
       <artifactId>aitta-client</artifactId>
-      <version>2.1.0</version>
+      <version>2.2.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
