@@ -5,6 +5,8 @@ import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.sun.management.ThreadMXBean;
+import com.sun.tools.attach.VirtualMachine;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -15,16 +17,22 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.instrument.Instrumentation;
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,13 +45,20 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /** Starts a cluster of each store, measures them alternately, and prints the results as a table. See run.sh. */
@@ -105,9 +120,9 @@ class Benchmark {
 
   static Result report(String phase, Store store, Workload workload, Result result) {
     System.err.printf(
-        "%-8s %-17s %-10s %6.0f us %6.0f KiB %7.0f/s  p50 %6.1f ms  p99 %6.1f ms  p99.9 %6.1f ms  %d failed%n",
-        phase, workload.label(), store.name, result.cpuMicros(), result.diskKib(), result.perSecond(),
-        result.p50Millis(), result.p99Millis(), result.p999Millis(), result.failed());
+        "%-8s %-17s %-10s %6.0f us %7.1f kB %6.1f tasks %6.0f KiB %7.0f/s  p50 %6.1f ms  p99 %6.1f ms  p99.9 %6.1f ms  %d failed%n",
+        phase, workload.label(), store.name, result.cpuMicros(), result.heapKb(), result.tasks(), result.diskKib(),
+        result.perSecond(), result.p50Millis(), result.p99Millis(), result.p999Millis(), result.failed());
     return result;
   }
 
@@ -115,7 +130,8 @@ class Benchmark {
   static void printTable(Store first, Map<Workload, Map<Store, List<Result>>> results) {
     System.out.printf(
         "| Workload | Store | CPU time per operation (µs) | Ratio of %s to it, by round | Operations per second "
-            + "| Disk writes per operation (KiB) | p50 (ms) | p99 (ms) | p99.9 (ms) | Failed |%n|---|---|---|---|---|---|---|---|---|---|%n",
+            + "| Heap allocated per operation (kB) | Dispatcher tasks per operation | Disk writes per operation (KiB) "
+            + "| p50 (ms) | p99 (ms) | p99.9 (ms) | Failed |%n" + "|---".repeat(12) + "|%n",
         first.name);
     for (Workload workload : results.keySet()) {
       List<Result> own = results.get(workload).get(first);
@@ -125,12 +141,18 @@ class Benchmark {
                 .mapToObj(i -> String.format(Locale.ROOT, "%.2f", own.get(i).cpuMicros() / all.get(i).cpuMicros()))
                 .collect(Collectors.joining(", "));
         System.out.printf(
-            Locale.ROOT, "| `%s` | %s | %,.0f | %s | %,.0f | %,.0f | %.1f | %.1f | %.0f | %d |%n",
+            Locale.ROOT, "| `%s` | %s | %,.0f | %s | %,.0f | %s | %s | %,.0f | %.1f | %.1f | %.0f | %d |%n",
             workload.label(), store.name, median(all, Result::cpuMicros), ratios, median(all, Result::perSecond),
+            cell(median(all, Result::heapKb)), cell(median(all, Result::tasks)),
             median(all, Result::diskKib), median(all, Result::p50Millis), median(all, Result::p99Millis),
             median(all, Result::p999Millis), all.stream().mapToLong(Result::failed).sum());
       });
     }
+  }
+
+  /** Formats a count, which is 0 for a store that does not provide it. */
+  static String cell(double count) {
+    return count == 0 ? "" : String.format(Locale.ROOT, "%,.1f", count);
   }
 
   static double median(List<Result> results, ToDoubleFunction<Result> figure) {
@@ -166,7 +188,8 @@ enum Workload {
   READ_64K(Access.EVENTUAL, 100, 64, 16, 0),
   WRITE_64K(Access.EVENTUAL, 0, 64, 16, 0),
   READ_512K(Access.EVENTUAL, 100, 512, 16, 0),
-  WRITE_512K(Access.EVENTUAL, 0, 512, 16, 0);
+  WRITE_512K(Access.EVENTUAL, 0, 512, 16, 0),
+  STRONG_WRITE_512K(Access.STRONG, 0, 512, 16, 0);
 
   final Access access;
   final int readPercent;
@@ -206,10 +229,76 @@ enum Workload {
  * The result of one measurement.
  *
  * @param cpuMicros CPU time per successful operation, summed over all servers
+ * @param heapKb the {@linkplain Counts allocated bytes} per successful operation, in units of 1,000
+ * @param tasks the {@linkplain Counts dispatcher tasks} per successful operation
  * @param diskKib the data written to files per successful operation, summed over all servers
  */
 record Result(
-    double cpuMicros, double diskKib, double perSecond, double p50Millis, double p99Millis, double p999Millis, long failed) {}
+    double cpuMicros, double heapKb, double tasks, double diskKib, double perSecond, double p50Millis, double p99Millis,
+    double p999Millis, long failed) {}
+
+/**
+ * The work that nodes have done since their start. Unlike CPU time, it hardly depends on the other users of the machine.
+ *
+ * @param tasks the tasks that Pekko's dispatchers have run. One task processes a run of messages from one actor's mailbox.
+ */
+record Counts(long heapBytes, long tasks) {
+  private static final Path JAR = Benchmark.WORK.resolve("counting-agent.jar");
+
+  static void buildAgent() throws IOException {
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+    manifest.getMainAttributes().putValue("Agent-Class", "CountingAgent");
+    try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(JAR), manifest);
+        InputStream code = CountingAgent.class.getResourceAsStream("CountingAgent.class")) {
+      jar.putNextEntry(new JarEntry("CountingAgent.class"));
+      code.transferTo(jar);
+    }
+  }
+
+  static Counts sum(List<Process> nodes) throws Exception {
+    Path file = JAR.resolveSibling("counts");
+    long[] sums = new long[2];
+    for (Process node : nodes) {
+      VirtualMachine jvm = VirtualMachine.attach("" + node.pid());
+      try {
+        jvm.loadAgent(JAR.toString(), file.toString());
+      } finally {
+        jvm.detach();
+      }
+      List<String> lines = Files.readAllLines(file);
+      sums[0] += Long.parseLong(lines.get(0));
+      sums[1] += Long.parseLong(lines.get(1));
+    }
+    return new Counts(sums[0], sums[1]);
+  }
+}
+
+/** A Java agent that reads the {@link Counts} inside a node, so that every release can be measured without a change. */
+class CountingAgent {
+  /** Writes both counts to the file. Pekko does not publish its executors, so this finds them through their threads. */
+  public static void agentmain(String file, Instrumentation instrumentation) throws Exception {
+    Set<Module> agent = Set.of(CountingAgent.class.getModule());
+    instrumentation.redefineModule(
+        Thread.class.getModule(), Set.of(), Map.of(), Map.of("java.lang", agent, "java.util.concurrent", agent), Set.of(), Map.of());
+    Set<ThreadPoolExecutor> executors = new HashSet<>();
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().contains("dispatcher")) {
+        Object worker = Runtime.version().feature() < 19 ? field(thread, "target") : field(field(thread, "holder"), "task");
+        executors.add((ThreadPoolExecutor) field(worker, "this$0"));
+      }
+    }
+    long heapBytes = ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
+    long tasks = executors.stream().mapToLong(ThreadPoolExecutor::getCompletedTaskCount).sum();
+    Files.write(Path.of(file), List.of("" + heapBytes, "" + tasks));
+  }
+
+  private static Object field(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
+  }
+}
 
 /** A blocking client that one thread uses. Both operations throw an exception unless they succeed. */
 interface Connection extends AutoCloseable {
@@ -241,12 +330,13 @@ abstract class Store {
     String[] nameAndProgram = name.split("=", 2);
     return switch (name) {
       case "aitta" -> new Aitta(name, "target/aitta", position);
+      case "secured" -> new SecuredAitta(position);
       case "etcd" -> new Etcd();
       case "cassandra" -> new Cassandra();
       case "redis" -> new Redis();
       default -> {
         if (nameAndProgram.length < 2) {
-          throw new IllegalArgumentException("unknown store " + name + "; use aitta, etcd, cassandra, redis or NAME=PROGRAM");
+          throw new IllegalArgumentException("unknown store " + name + "; use aitta, secured, etcd, cassandra, redis or NAME=PROGRAM");
         }
         yield new Aitta(nameAndProgram[0], nameAndProgram[1], position);
       }
@@ -260,6 +350,10 @@ abstract class Store {
 
   boolean runs(Workload workload) {
     return true;
+  }
+
+  Counts counts() throws Exception {
+    return new Counts(0, 0);
   }
 
   /** Returns how long to warm up a workload. Only stores that run on a JVM need the time that was requested. */
@@ -307,13 +401,16 @@ abstract class Store {
   private class Measurement {
     private final ConcurrentHistogram latencies = new ConcurrentHistogram(3);
     private final AtomicLong failed = new AtomicLong();
+    private final Counts counts;
     private final long ticks;
     private final long diskBytes;
-    private final long start = System.nanoTime();
+    private final long start;
 
-    Measurement() throws IOException {
+    Measurement() throws Exception {
+      counts = counts();
       ticks = cpuTicks();
       diskBytes = diskBytes();
+      start = System.nanoTime();
     }
 
     /** Runs an operation that was due at {@code dueNanos}, and returns whether it succeeded. */
@@ -340,8 +437,11 @@ abstract class Store {
     Result finish() throws Exception {
       double elapsed = (System.nanoTime() - start) / 1e9;
       long operations = latencies.getTotalCount();
+      double cpuMicros = (awaitIdle() - ticks) * 10_000.0;
+      Counts now = counts();
       return new Result(
-          (awaitIdle() - ticks) * 10_000.0 / operations, (diskBytes() - diskBytes) / 1024.0 / operations,
+          cpuMicros / operations, (now.heapBytes() - counts.heapBytes()) / 1000.0 / operations,
+          (double) (now.tasks() - counts.tasks()) / operations, (diskBytes() - diskBytes) / 1024.0 / operations,
           operations / elapsed, millisAt(50), millisAt(99), millisAt(99.9), failed.get());
     }
 
@@ -464,20 +564,22 @@ abstract class Store {
 
 /** A socket for a protocol that consists of lines and of bodies with a known length. */
 class LineSocket {
+  private final SocketFactory sockets;
   private final int port;
   private final byte[] discarded = new byte[64 << 10];
   private Socket socket;
   private InputStream in;
   private OutputStream out;
 
-  LineSocket(int port) {
+  LineSocket(SocketFactory sockets, int port) {
+    this.sockets = sockets;
     this.port = port;
   }
 
   /** Sends a request, and connects first if necessary. */
   void send(String head, byte[] body, String tail) throws IOException {
     if (socket == null) {
-      socket = new Socket("127.0.0.1", port);
+      socket = sockets.createSocket("127.0.0.1", port);
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(30_000);
       in = new BufferedInputStream(socket.getInputStream());
@@ -519,10 +621,13 @@ class LineSocket {
 
 /** A minimal HTTP/1.1 client for one bucket. It leaves more of the shared CPU to the servers than the JDK's client. */
 class HttpConnection extends LineSocket implements Connection {
+  private final String credentials;
   private final String path;
 
-  HttpConnection(int port, String bucket) {
-    super(port);
+  /** Creates a client that adds the header lines in {@code credentials} to each request. */
+  HttpConnection(SocketFactory sockets, int port, String credentials, String bucket) {
+    super(sockets, port);
+    this.credentials = credentials;
     this.path = "/v1/buckets/" + bucket;
   }
 
@@ -542,7 +647,7 @@ class HttpConnection extends LineSocket implements Connection {
 
   /** Returns the size of the response's body, and throws an exception unless the status is 2xx. */
   int exchange(String request, String headers, byte[] body) throws IOException {
-    send(request + " HTTP/1.1\r\nHost: 127.0.0.1\r\n" + headers + "\r\n", body, "");
+    send(request + " HTTP/1.1\r\nHost: 127.0.0.1\r\n" + credentials + headers + "\r\n", body, "");
     String status = readLine();
     int length = 0;
     for (String header = readLine(); !header.isEmpty(); header = readLine()) {
@@ -563,7 +668,7 @@ class RedisConnection extends LineSocket implements Connection {
   private final boolean waitsForReplica;
 
   RedisConnection(int port, boolean waitsForReplica) {
-    super(port);
+    super(SocketFactory.getDefault(), port);
     this.waitsForReplica = waitsForReplica;
   }
 
@@ -603,14 +708,15 @@ class Aitta extends Store {
     Path folder = emptyFolder();
     String seeds =
         IntStream.range(0, Benchmark.NODES).mapToObj(n -> "127.0.0.1:" + (httpPort + 1000 + n)).collect(Collectors.joining(","));
+    Map<String, String> environment = new HashMap<>(prepareCredentials(folder));
+    Counts.buildAgent();
     for (int n = 0; n < Benchmark.NODES; n++) {
-      run(
-          folder.resolve("n" + n + ".log"),
-          List.of(program, "node"),
+      environment.putAll(
           Map.of("AITTA_NODE_ID", "n" + n, "AITTA_DATA_DIR", folder.resolve("n" + n).toString(), "AITTA_SEEDS", seeds,
               "AITTA_HTTP_PORT", "" + (httpPort + n), "AITTA_PORT", "" + (httpPort + 1000 + n),
               "AITTA_REDIS_PORT", "" + (httpPort + 2000 + n),
               "JAVA_OPTS", System.getenv().getOrDefault("NODE_OPTS", "-Xms512m -Xmx512m")));
+      run(folder.resolve("n" + n + ".log"), List.of(program, "node"), environment);
     }
     for (int n = 0; n < Benchmark.NODES; n++) {
       awaitPort("127.0.0.1", httpPort + n);
@@ -618,9 +724,23 @@ class Aitta extends Store {
     }
   }
 
+  /** Creates the files that protect the nodes, and returns the environment variables that name them. */
+  Map<String, String> prepareCredentials(Path folder) throws Exception {
+    return Map.of();
+  }
+
+  HttpConnection http(int port, String bucket) {
+    return new HttpConnection(SocketFactory.getDefault(), port, "", bucket);
+  }
+
+  @Override
+  Counts counts() throws Exception {
+    return Counts.sum(nodes);
+  }
+
   private void awaitReady(int port) throws Exception {
     for (int attempt = 1; ; attempt++) {
-      try (HttpConnection connection = new HttpConnection(port, "")) {
+      try (HttpConnection connection = http(port, "")) {
         connection.exchange("GET /health/ready", "", new byte[0]);
         return;
       } catch (IOException e) {
@@ -644,7 +764,7 @@ class Aitta extends Store {
   }
 
   private void configure(Access access, String properties) throws IOException {
-    try (HttpConnection connection = new HttpConnection(httpPort, bucket(access))) {
+    try (HttpConnection connection = http(httpPort, bucket(access))) {
       connection.put("", "application/json", properties.getBytes(StandardCharsets.US_ASCII));
     }
   }
@@ -656,7 +776,58 @@ class Aitta extends Store {
   @Override
   Connection connect(Access access, int number) {
     int port = httpPort + number % Benchmark.NODES;
-    return access == Access.REDIS ? new RedisConnection(port + 2000, false) : new HttpConnection(port, bucket(access));
+    return access == Access.REDIS ? new RedisConnection(port + 2000, false) : http(port, bucket(access));
+  }
+}
+
+/** Aitta as it runs in production: nodes share a secret and encrypt their traffic, and clients use TLS and a token. */
+class SecuredAitta extends Aitta {
+  private SocketFactory sockets;
+  private String token;
+
+  SecuredAitta(int position) {
+    super("secured", "target/aitta", position);
+  }
+
+  @Override
+  boolean runs(Workload workload) {
+    return workload.access != Access.REDIS;
+  }
+
+  @Override
+  Map<String, String> prepareCredentials(Path folder) throws Exception {
+    output(program, "secret", "--file", folder + "/secret");
+    token = output(program, "token", "benchmark", "admin", "--file", folder + "/tokens");
+    output("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-subj", "/CN=aitta",
+        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", folder + "/tls.key", "-out", folder + "/tls.crt");
+    KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+    trusted.load(null, null);
+    try (InputStream in = Files.newInputStream(folder.resolve("tls.crt"))) {
+      trusted.setCertificateEntry("aitta", CertificateFactory.getInstance("X.509").generateCertificate(in));
+    }
+    TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(trusted);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(null, trust.getTrustManagers(), null);
+    sockets = tls.getSocketFactory();
+    return Map.of("AITTA_SECRET_FILE", folder + "/secret", "AITTA_TOKENS_FILE", folder + "/tokens",
+        "AITTA_TLS_CERT", folder + "/tls.crt", "AITTA_TLS_KEY", folder + "/tls.key");
+  }
+
+  @Override
+  HttpConnection http(int port, String bucket) {
+    return new HttpConnection(sockets, port, "Authorization: Bearer " + token + "\r\n", bucket);
+  }
+
+  /** Runs a command to its end, and returns its standard output. */
+  private static String output(String... command) throws Exception {
+    Process process = new ProcessBuilder(command).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String errors = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.waitFor() != 0) {
+      throw new IllegalStateException(String.join(" ", command) + " failed: " + errors);
+    }
+    return output.strip();
   }
 }
 
