@@ -95,14 +95,14 @@ final class ApiRoutes extends ApiDirectives {
       NodeHandlers node) {
     super(guard, store);
     this.bodies = bodies;
-    fields = new FieldHandlers(store, settings, storeCall);
+    fields = new FieldHandlers(store, settings);
     objects = new ObjectHandlers(store, settings, bodies, storeCall, fields);
     strongObjects = new StrongObjectHandlers(store, objects);
-    batches = new BatchHandlers(store, settings, bodies, storeCall, fields);
+    batches = new BatchHandlers(store, settings, bodies, fields);
     buckets = new BucketHandlers(store, settings, bodies, storeCall);
-    listings = new ListHandlers(store, settings, storeCall);
+    listings = new ListHandlers(store, settings, bodies.memory(), storeCall);
     deletions = new DeletionHandlers(store, settings, storeCall);
-    feeds = new FeedHandlers(store, settings, storeCall.memory(), openFeeds);
+    feeds = new FeedHandlers(store, settings, bodies.memory(), openFeeds);
     admin = store.administration();
     cluster = new ClusterHandlers(admin, store::ranges, storeCall);
     members = new MemberHandlers(admin, bodies, storeCall);

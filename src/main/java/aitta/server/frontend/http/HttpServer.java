@@ -193,7 +193,7 @@ public final class HttpServer {
       Telemetry telemetry,
       Protection protection) {
     Materializer materializer = SystemMaterializer.get(system).materializer();
-    StoreCall storeCall = new StoreCall(memory, settings.timeLimits()::storeResponse);
+    StoreCall storeCall = new StoreCall(settings.timeLimits()::storeResponse);
     BodyReader bodies = BodyReader.of(materializer, memory, settings);
     AccessGuard guard = new AccessGuard(protection, settings.names(), settings.allowedOrigins());
     OpenFeeds feeds = new OpenFeeds();

@@ -6,6 +6,7 @@ import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.ListEntry;
 import aitta.core.request.ListOutcome;
 import aitta.core.request.ListRequest;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Refusal;
@@ -27,7 +28,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * Handles {@code /v1/buckets}, {@code /v1/buckets/{bucket}/keys} and {@code /v1/conflicts}, which
  * list buckets and keys in byte order.
  */
-public record ListHandlers(Store store, HttpServerSettings settings, StoreCall storeCall) {
+public record ListHandlers(
+    Store store, HttpServerSettings settings, BodyMemory memory, StoreCall storeCall) {
   /** A page reads from every range, which costs about as much as storing this many bytes. */
   private static final int PAGE_COST_BYTES = 1 << 20;
 
@@ -161,7 +163,7 @@ public record ListHandlers(Store store, HttpServerSettings settings, StoreCall s
             request,
             settings.streamStall(),
             store::clusterMillis,
-            storeCall.memory().forResponse(call.tenant()))
+            memory.forResponse(call.tenant()))
         .answer(call);
   }
 

@@ -16,11 +16,12 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Calls the store and enforces a deadline on each call.
+ * Calls the store and enforces a deadline on each call. Requests for keys do not need this class,
+ * because {@link aitta.server.store.Store#submit} has a deadline of its own.
  *
  * @param maxWait returns how long the store's response is awaited, given a request's own timeout
  */
-public record StoreCall(BodyMemory memory, UnaryOperator<Duration> maxWait) {
+public record StoreCall(UnaryOperator<Duration> maxWait) {
   /**
    * Runs one store call.
    *

@@ -7,7 +7,6 @@ import aitta.core.model.Spread;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
@@ -27,7 +26,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * one Raft log entry, or none of them. If one operation is invalid or fails, the whole batch is
  * refused and the response gives the index of that operation.
  */
-record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
+record AtomicBatch(ApiCall call, BatchRequests requests) {
   CompletionStage<HttpResponse> run(List<BatchItem> operations, Duration timeout) throws Refusal {
     if (operations.isEmpty()) {
       return CompletableFuture.completedStage(Responses.ok(new BatchResponse(List.of())));
@@ -44,10 +43,9 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
       }
     }
     Store store = requests.store();
-    return storeCall.run(
-        timeout,
-        () -> store.submit(new Request.Batch(all, timeout), call.beginTrace(all.get(0).key())),
-        outcome -> answer(operations, all, outcome));
+    return store
+        .submit(new Request.Batch(all, timeout), call.beginTrace(all.get(0).key()))
+        .thenApply(outcome -> answer(operations, all, outcome));
   }
 
   /**

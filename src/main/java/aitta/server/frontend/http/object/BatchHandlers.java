@@ -2,7 +2,6 @@ package aitta.server.frontend.http.object;
 
 import aitta.api.Problem;
 import aitta.api.wire.BatchResponse;
-import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.BodyReader;
 import aitta.server.frontend.http.request.JsonBodies;
@@ -24,11 +23,7 @@ import org.jspecify.annotations.Nullable;
  * independently or atomically.
  */
 public record BatchHandlers(
-    Store store,
-    HttpServerSettings settings,
-    BodyReader bodies,
-    StoreCall storeCall,
-    FieldHandlers fields) {
+    Store store, HttpServerSettings settings, BodyReader bodies, FieldHandlers fields) {
   private static final int USUAL_MAX_BYTES = 16 << 20;
 
   /** The room in a batch for everything but its largest value. */
@@ -75,9 +70,9 @@ public record BatchHandlers(
         IdempotencyKey.forEach(call.idempotencyKey(), BatchParser.parse(body));
     Duration timeout = wanted == null ? scaledDefaultTimeout(operations.size()) : wanted;
     if (isAtomic) {
-      return new AtomicBatch(call, requests, storeCall).run(operations, timeout);
+      return new AtomicBatch(call, requests).run(operations, timeout);
     }
-    BatchRun batch = new BatchRun(call, requests, storeCall, operations, timeout);
+    BatchRun batch = new BatchRun(call, requests, bodies.memory(), operations, timeout);
     return batch
         .start()
         .thenApply(BatchHandlers::response)

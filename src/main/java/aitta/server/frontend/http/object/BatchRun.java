@@ -10,7 +10,6 @@ import aitta.core.request.Request;
 import aitta.server.cluster.settings.TransferRates;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.http.limit.BodyMemory;
-import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
@@ -67,7 +66,6 @@ final class BatchRun {
   private final ApiCall call;
   private final AdmissionQueue.Slot slot;
   private final BatchRequests requests;
-  private final StoreCall storeCall;
   private final Duration timeout;
   private final int maxBytes;
   private final CompletableFuture<@Nullable Void> yieldingOver = new CompletableFuture<>();
@@ -87,16 +85,15 @@ final class BatchRun {
   BatchRun(
       ApiCall call,
       BatchRequests requests,
-      StoreCall storeCall,
+      BodyMemory memory,
       List<BatchItem> operations,
       Duration timeout) {
     this.call = call;
     this.requests = requests;
-    this.storeCall = storeCall;
     this.timeout = timeout;
     this.maxBytes = BatchHandlers.maxBytes(requests.settings());
     this.slot = Objects.requireNonNull(call.slot());
-    this.room = storeCall.memory().forRequest(call.tenant());
+    this.room = memory.forRequest(call.tenant());
     this.results = new BatchResponse.Result[operations.size()];
     this.left = operations.size();
     Key[] keys = new Key[results.length]; // null for an operation that was refused
@@ -199,10 +196,9 @@ final class BatchRun {
     } catch (Refusal refusal) {
       return CompletableFuture.failedStage(refusal);
     }
-    return storeCall.run(
-        timeout,
-        () -> requests.submit(request, isBulk() ? call.scope().inBulk() : call.scope()),
-        outcome -> requests.result(step.operation(), step.key(), outcome));
+    return requests
+        .submit(request, isBulk() ? call.scope().inBulk() : call.scope())
+        .thenApply(outcome -> requests.result(step.operation(), step.key(), outcome));
   }
 
   private static Problem tooLate() {

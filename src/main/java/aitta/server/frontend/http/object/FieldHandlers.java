@@ -9,7 +9,6 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.strong.DecimalText;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
@@ -33,7 +32,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * sets, lists and streams. These paths return the elements of an object in a strong bucket, one
  * page at a time.
  */
-public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall storeCall) {
+public record FieldHandlers(Store store, HttpServerSettings settings) {
   private static final List<String> PARAMETERS =
       List.of("after", "cursor", "limit", "r", "strict", "timeout");
   private static final List<String> OF_RANKING =
@@ -52,13 +51,13 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
     Request.ReadFields read =
         new Request.ReadFields(key, range(key, kind, query), options.timeout());
     StrongBuckets.check(read, properties);
-    return storeCall.run(
-        read.timeout(),
-        () -> store.submit(read, call.beginTrace(read.key())),
-        outcome ->
-            outcome instanceof Outcome.FieldsRead fields
-                ? FieldResponses.page(fields, kind)
-                : Problems.response(OutcomeResponses.refusal(outcome)));
+    return store
+        .submit(read, call.beginTrace(read.key()))
+        .thenApply(
+            outcome ->
+                outcome instanceof Outcome.FieldsRead fields
+                    ? FieldResponses.page(fields, kind)
+                    : Problems.response(OutcomeResponses.refusal(outcome)));
   }
 
   private static FieldRange range(Key key, PartKind kind, Query query) throws Refusal {

@@ -53,14 +53,14 @@ public record ObjectHandlers(
     ReadConditions conditions = ReadConditions.of(call);
     ObjectResponses responses = new ObjectResponses(key, bucket, store);
     String sibling = query.etag("sibling");
-    return storeCall.run(
-        read.timeout(),
-        () -> fields.readObject(read, call.beginTrace(read.key())),
-        outcome ->
-            outcome instanceof Outcome.FieldsRead fields
-                ? FieldResponses.ofObject(fields, responses.token(fields.object()), conditions)
-                : responses.toRead(
-                    outcome, sibling, conditions, RangeRequest.of(call), call.accept()));
+    return fields
+        .readObject(read, call.beginTrace(read.key()))
+        .thenApply(
+            outcome ->
+                outcome instanceof Outcome.FieldsRead fields
+                    ? FieldResponses.ofObject(fields, responses.token(fields.object()), conditions)
+                    : responses.toRead(
+                        outcome, sibling, conditions, RangeRequest.of(call), call.accept()));
   }
 
   public CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {
@@ -92,10 +92,9 @@ public record ObjectHandlers(
           }
           Request.Write write =
               options.write(key, bucket, conditions, content, call.idempotencyKey(), timeout);
-          return storeCall.run(
-              timeout,
-              () -> store.submit(write, call.beginTrace(write.key())),
-              outcome -> responses.toWrite(outcome, wantsBody, call.accept()));
+          return store
+              .submit(write, call.beginTrace(write.key()))
+              .thenApply(outcome -> responses.toWrite(outcome, wantsBody, call.accept()));
         });
   }
 
@@ -135,10 +134,9 @@ public record ObjectHandlers(
     Request.Write write =
         RequestOptions.of(query, settings.replicas())
             .write(key, bucket, conditions, content, call.idempotencyKey(), timeout);
-    return storeCall.run(
-        timeout,
-        () -> store.submit(write, call.beginTrace(key)),
-        outcome -> respond.apply(new ObjectResponses(key, bucket, store), outcome));
+    return store
+        .submit(write, call.beginTrace(key))
+        .thenApply(outcome -> respond.apply(new ObjectResponses(key, bucket, store), outcome));
   }
 
   private CompletionStage<HttpResponse> explain(ApiCall call, Key key) throws Refusal {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.ProblemType;
 import aitta.server.frontend.http.response.Refusal;
-import aitta.server.support.memory.Accounts;
 import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,9 +14,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
 
 class StoreCallTest {
-  private final BodyMemory memory =
-      new BodyMemory(Accounts.of(new Accounts.Shares(1000, 1000, 1, 1, 1, 1, 1)));
-  private final StoreCall backendCall = new StoreCall(memory, timeout -> timeout.plusMillis(1));
+  private final StoreCall backendCall = new StoreCall(timeout -> timeout.plusMillis(1));
 
   private CompletableFuture<HttpResponse> run(Supplier<CompletionStage<Integer>> operation) {
     return run(TestLimits.WAIT, operation);
