@@ -53,14 +53,16 @@ public record LogSettings(
   }
 
   /**
-   * Returns the system properties that {@code logback.xml} reads. The caller must set them before
-   * anything is logged.
+   * Returns the system properties that SLF4J and {@code logback.xml} read. The caller must set them
+   * before anything is logged.
    *
    * @throws InvalidSettingException if the log file is not writable
    */
   public Map<String, String> systemProperties() {
     file.ifPresent(LogSettings::refuseUnwritable);
     Map<String, String> properties = new TreeMap<>();
+    properties.put("slf4j.provider", LogbackWithoutMdc.class.getName());
+    properties.put("slf4j.internal.verbosity", "WARN");
     properties.put("aitta.log.level", level.name().toLowerCase(Locale.ROOT));
     properties.put("aitta.log.format", format.name().toLowerCase(Locale.ROOT));
     properties.put("aitta.log.max-file-bytes", Long.toString(maxFileBytes));
