@@ -177,9 +177,15 @@ class GrowingFormatsTest {
   private static Object decode(String decoder, byte[] bytes) {
     String[] names = decoder.split("#");
     try {
-      Method method = Class.forName("aitta." + names[0]).getDeclaredMethod(names[1], byte[].class);
+      Method method =
+          Stream.of(Class.forName("aitta." + names[0]).getDeclaredMethods())
+              .filter(one -> one.getName().equals(names[1]) && one.getParameterCount() == 1)
+              .filter(one -> Set.of(byte[].class, Rope.class).contains(one.getParameterTypes()[0]))
+              .findFirst()
+              .orElseThrow();
       method.setAccessible(true);
-      return method.invoke(null, (Object) bytes);
+      return method.invoke(
+          null, method.getParameterTypes()[0] == Rope.class ? Rope.of(bytes) : bytes);
     } catch (InvocationTargetException e) {
       assertThat(e.getCause()).isInstanceOf(MalformedException.class);
       return e.getCause();

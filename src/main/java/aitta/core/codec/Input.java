@@ -2,7 +2,6 @@ package aitta.core.codec;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -15,21 +14,27 @@ import java.util.function.Supplier;
  * later version may have appended fields.
  */
 public final class Input {
-  private final byte[] bytes;
-  private final int end;
+  private static final byte[] NO_BYTES = new byte[0];
+
+  // The unread part of the current slice.
+  private byte[] bytes;
   private int position;
+  private int end;
+
+  private List<Rope.Slice> slices = List.of();
+  private int nextSlice;
+  private int laterBytes; // in the slices from nextSlice on
   private boolean restIsOptional;
 
   public Input(byte[] bytes) {
     this(bytes, 0, bytes.length);
   }
 
-  /** Creates an input that reads a rope. A rope of several slices is copied first. */
+  /** Creates an input that reads a rope, without joining its slices. */
   public Input(Rope rope) {
-    Rope.Slice all = rope.toSlice();
-    this.bytes = all.array();
-    this.position = all.from();
-    this.end = all.from() + all.length();
+    this(NO_BYTES);
+    this.slices = rope.slices();
+    this.laterBytes = rope.size();
   }
 
   /**
@@ -69,21 +74,18 @@ public final class Input {
   }
 
   private boolean isMissing() {
-    return restIsOptional && position == end;
+    return restIsOptional && remaining() == 0;
   }
 
   public int getByte() {
     if (position == end) {
-      return missing();
+      if (isMissing()) {
+        return 0;
+      }
+      need(1);
+      contiguous(1);
     }
     return bytes[position++] & 0xff;
-  }
-
-  private int missing() {
-    if (!restIsOptional) {
-      need(1);
-    }
-    return 0;
   }
 
   public long getLong() {
@@ -93,7 +95,7 @@ public final class Input {
     need(8);
     long value = 0;
     for (int i = 0; i < 8; i++) {
-      value = value << 8 | bytes[position++] & 0xff;
+      value = value << 8 | getByte();
     }
     return value;
   }
@@ -147,25 +149,39 @@ public final class Input {
 
   /**
    * Reads the same field as {@link #getBytes}, but returns a view of the input instead of a copy.
+   * The view keeps the input's arrays in memory.
    */
   public Rope getRope() {
-    int length = getCount(1);
-    position += length;
-    return Rope.of(bytes, position - length, length);
+    int left = getCount(1);
+    if (contiguous(left) == left) {
+      position += left;
+      return Rope.of(bytes, position - left, left);
+    }
+    List<Rope.Slice> parts = new ArrayList<>();
+    for (int length; left > 0; left -= length, position += length) {
+      length = contiguous(left);
+      parts.add(new Rope.Slice(bytes, position, length));
+    }
+    return new Rope(parts);
   }
 
   public byte[] getRaw(int length) {
     need(length);
-    byte[] value = Arrays.copyOfRange(bytes, position, position + length);
-    position += length;
+    byte[] value = new byte[length];
+    for (int done = 0, part; done < length; done += part, position += part) {
+      part = contiguous(length - done);
+      System.arraycopy(bytes, position, value, done, part);
+    }
     return value;
   }
 
   public String getString() {
     int length = getCount(1);
-    String value = new String(bytes, position, length, StandardCharsets.UTF_8);
+    if (contiguous(length) < length) {
+      return new String(getRaw(length), StandardCharsets.UTF_8);
+    }
     position += length;
-    return value;
+    return new String(bytes, position - length, length, StandardCharsets.UTF_8);
   }
 
   /**
@@ -174,18 +190,35 @@ public final class Input {
    */
   public void endRecord() {
     int added = getCount(1);
-    position += added;
+    for (int length; added > 0; added -= length, position += length) {
+      length = contiguous(added);
+    }
   }
 
   public int remaining() {
-    return end - position;
+    return end - position + laterBytes;
+  }
+
+  /**
+   * Returns how many of the next {@code length} bytes, which must exist, are in the current slice.
+   * Moves past exhausted slices first.
+   */
+  private int contiguous(int length) {
+    while (position == end && length > 0) {
+      Rope.Slice next = slices.get(nextSlice++);
+      bytes = next.array();
+      position = next.from();
+      end = position + next.length();
+      laterBytes -= next.length();
+    }
+    return Math.min(length, end - position);
   }
 
   private void need(int length) {
-    if (length < 0 || end - position < length) {
+    if (length < 0 || remaining() < length) {
       throw new MalformedException(
-          "truncated input: expected %s bytes at offset %s, but the input ends at %s"
-              .formatted(length, position, end));
+          "truncated input: expected %s more bytes, but only %s remain"
+              .formatted(length, remaining()));
     }
   }
 }

@@ -93,7 +93,8 @@ public final class Output {
   /** Writes the same field as {@link #putBytes}. */
   public Output putRope(Rope value) {
     putVarint(value.size());
-    for (Rope.Slice slice : value.slices()) {
+    for (int i = 0; i < value.slices().size(); i++) {
+      Rope.Slice slice = value.slices().get(i);
       putRaw(slice.array(), slice.from(), slice.length());
     }
     return this;
@@ -140,6 +141,11 @@ public final class Output {
    */
   public Rope toRope() {
     byte[] small = Arrays.copyOf(bytes, size);
+    if (large.isEmpty()) {
+      continueIn(NO_BUFFER);
+      return Rope.of(small);
+    }
+    int total = size();
     Rope.Slice[] slices = new Rope.Slice[2 * large.size() + 1];
     int count = 0;
     int done = 0;
@@ -150,7 +156,7 @@ public final class Output {
     }
     slices[count] = new Rope.Slice(small, done, size - done);
     continueIn(NO_BUFFER);
-    return new Rope(List.of(slices));
+    return new Rope(List.of(slices), total);
   }
 
   /**

@@ -28,20 +28,21 @@ public final class Rope {
   private final int size;
 
   Rope(List<Slice> slices) {
-    int bytes = 0;
-    for (Slice slice : slices) {
-      bytes = Math.addExact(bytes, slice.length());
-    }
-    this.slices = List.copyOf(slices);
-    this.size = bytes;
+    this(List.copyOf(slices), slices.stream().map(Slice::length).reduce(0, Math::addExact));
+  }
+
+  /** Creates a rope from an immutable list, whose slices have {@code size} bytes in all. */
+  Rope(List<Slice> slices, int size) {
+    this.slices = slices;
+    this.size = size;
   }
 
   public static Rope of(byte[] array) {
     return of(array, 0, array.length);
   }
 
-  static Rope of(byte[] array, int from, int length) {
-    return new Rope(List.of(new Slice(array, from, length)));
+  public static Rope of(byte[] array, int from, int length) {
+    return new Rope(List.of(new Slice(array, from, length)), length);
   }
 
   public static Rope concat(List<Rope> ropes) {
@@ -75,11 +76,6 @@ public final class Rope {
       offset += slice.length();
     }
     return new Rope(kept);
-  }
-
-  /** Returns the bytes as one slice, which is a copy unless the rope has exactly one. */
-  Slice toSlice() {
-    return slices.size() == 1 ? slices.get(0) : new Slice(toBytes(), 0, size);
   }
 
   /** Copies the bytes into a new array. */

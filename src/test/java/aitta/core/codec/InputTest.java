@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,41 @@ class InputTest {
     assertThat(in.getString()).isEqualTo("ä 水 𝄞");
     assertThat(in.getRaw(1)).containsExactly(3);
     assertThat(in.remaining()).isZero();
+  }
+
+  @Test
+  void fieldsAreReadHoweverTheRopeIsSliced() {
+    byte[] value = {1, 2, 3, 4, 5, 6, 7};
+    Output out = new Output(0).putLong(-2).putVarint(300).putString("ä 水").putBytes(value);
+    byte[] bytes = out.putBytes(value).putBytes(value).putString("").putByte(9).toBytes();
+    for (int seed = 0; seed < 1_000; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Rope> slices = new ArrayList<>();
+      for (int from = 0, to; from < bytes.length; from = to) {
+        to = Math.min(bytes.length, from + random.nextInt(12)); // Some slices are empty.
+        byte[] padded = new byte[to - from + 2];
+        System.arraycopy(bytes, from, padded, 1, to - from);
+        slices.add(Rope.of(padded, 1, to - from));
+      }
+      slices.add(Rope.of(new byte[0]));
+      Input in = new Input(Rope.concat(slices));
+      assertThat(in.remaining()).isEqualTo(bytes.length);
+      assertThat(
+              List.of(
+                  in.getLong(),
+                  in.getVarint(),
+                  in.getString(),
+                  in.getRope(),
+                  Rope.of(in.getBytes())))
+          .as("seed %d", seed)
+          .containsExactly(-2L, 300L, "ä 水", Rope.of(value), Rope.of(value));
+      in.endRecord();
+      assertThat(in.getString()).isEmpty();
+      assertThatThrownBy(in::getLong).isInstanceOf(MalformedException.class);
+      assertThat(in.getByte()).as("seed %d", seed).isEqualTo(9);
+      assertThatThrownBy(in::getByte).isInstanceOf(MalformedException.class);
+      assertThat(in.optional().getLong()).isZero();
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package aitta.simulation.bug;
 
+import aitta.core.codec.Rope;
 import aitta.core.raft.Message;
 import aitta.core.raft.Message.RecoveryResponse;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -59,7 +60,7 @@ final class RollbackBugs {
           if (raft.body() instanceof RecoveryResponse one) {
             RecoveryResponse kept =
                 new RecoveryResponse(one.id(), one.newest(), one.has(), false, one.loss());
-            byte[] changed = RaftFormat.encode(new Message(raft.epoch(), raft.term(), kept));
+            Rope changed = RaftFormat.encode(new Message(raft.epoch(), raft.term(), kept));
             return new RaftPayload(payload.id(), payload.range(), changed);
           }
         }

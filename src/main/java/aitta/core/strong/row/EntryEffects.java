@@ -2,6 +2,7 @@ package aitta.core.strong.row;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
+import aitta.core.codec.Rope;
 import aitta.core.strong.row.Rows.Row;
 import java.util.List;
 
@@ -22,7 +23,7 @@ public record EntryEffects(long millis, List<Row> rows) {
     rows = List.copyOf(rows);
   }
 
-  public byte[] encode() {
+  public Rope encode() {
     Output out = new Output(256).putByte(FORMAT);
     out.putVarint(millis).putVarint(rows.size());
     for (Row row : rows) {
@@ -33,7 +34,7 @@ public record EntryEffects(long millis, List<Row> rows) {
         out.putByte(PUT).putBytes(row.value());
       }
     }
-    return out.toBytes();
+    return out.toRope();
   }
 
   /**
@@ -41,7 +42,7 @@ public record EntryEffects(long millis, List<Row> rows) {
    *
    * @throws aitta.core.codec.MalformedException if the bytes are damaged
    */
-  public static EntryEffects decode(byte[] bytes) {
+  public static EntryEffects decode(Rope bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "an entry's effects");
     long millis = in.getVarint();
     List<Row> rows =

@@ -34,7 +34,7 @@ public record Bundle(List<Rope> messages, boolean isSenderBusy) {
    *
    * @throws MalformedException if the bytes do not start with a valid bundle
    */
-  public static Bundle decode(byte[] bytes) {
+  public static Bundle decode(Rope bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "a bundle of messages");
     List<Rope> messages = in.getList(1, in::getRope);
     return new Bundle(messages, in.optional().getByte() == 1);

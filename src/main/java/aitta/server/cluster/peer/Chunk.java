@@ -45,7 +45,7 @@ public record Chunk(NodeId from, long transfer, int index, int count, Rope bytes
    *
    * @throws MalformedException if the bytes do not start with a valid chunk
    */
-  static Chunk decode(byte[] encoded) {
+  static Chunk decode(Rope encoded) {
     Input in = new Input(encoded).expectFormat(FORMAT, "a message chunk");
     String from = in.getString();
     long transfer = in.getVarint();

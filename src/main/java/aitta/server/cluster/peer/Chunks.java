@@ -69,7 +69,7 @@ public final class Chunks {
    *
    * @return the reassembled message if this chunk completes it, otherwise null
    */
-  public byte @Nullable [] add(Chunk chunk, long nowNanos) {
+  public @Nullable Rope add(Chunk chunk, long nowNanos) {
     dropOld(nowNanos);
     boolean possible = chunk.count() >= 1 && chunk.count() <= Chunk.MAX_COUNT;
     if (!possible || chunk.index() < 0 || chunk.index() >= chunk.count()) {
@@ -91,7 +91,7 @@ public final class Chunks {
       return null;
     }
     held.adjust(-partial.bytes);
-    return Rope.concat(List.of(partial.pieces)).toBytes();
+    return Rope.concat(List.of(partial.pieces));
   }
 
   /** Drops the incomplete messages that have stalled, or for which there is no memory. */

@@ -72,9 +72,9 @@ public final class PeerEndpoint {
               return Behaviors.receive(
                   (context, message) -> {
                     if (message instanceof Chunk chunk) {
-                      byte[] whole = chunks.add(chunk, clock.nanos());
+                      Rope whole = chunks.add(chunk, clock.nanos());
                       if (whole != null) {
-                        take(receiver, Rope.of(whole), context.getLog());
+                        take(receiver, whole, context.getLog());
                       }
                     } else {
                       chunks.dropOld(clock.nanos());

@@ -104,7 +104,7 @@ public final class PeerFormat {
       RequestFormat.writeConfirmation(ask.confirmation(), out);
       RequestFormat.writeTenant(ask.tenant(), out);
     } else if (message instanceof StrongMessage.RaftPayload raftPayload) {
-      start(out, 9, raftPayload).putVarint(raftPayload.range()).putBytes(raftPayload.message());
+      start(out, 9, raftPayload).putVarint(raftPayload.range()).putRope(raftPayload.message());
     } else if (message instanceof EventualMessage.StoreHint hint) {
       writeNodes(hint.targets(), writeKey(hint.key(), start(out, 6, hint)));
       SiblingsFormat.write(hint.siblings(), out);
@@ -263,7 +263,7 @@ public final class PeerFormat {
               RequestFormat.read(in),
               RequestFormat.readConfirmation(in),
               RequestFormat.readTenant(in));
-      case 9 -> new StrongMessage.RaftPayload(id, intOf(in), in.getBytes());
+      case 9 -> new StrongMessage.RaftPayload(id, intOf(in), in.getRope());
       default -> throw new MalformedException("unknown request kind " + kind);
     };
   }

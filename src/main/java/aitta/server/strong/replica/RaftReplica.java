@@ -3,6 +3,7 @@ package aitta.server.strong.replica;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.codec.Rope;
 import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
@@ -516,7 +517,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
    */
   private void awaitEpoch(int epoch, List<NodeId> owners) {
     setup.states().note(range, epoch - 1, false, false);
-    byte[] message = RaftFormat.encode(new Message(epoch, 0, Message.Signal.NEWER_TERM));
+    Rope message = RaftFormat.encode(new Message(epoch, 0, Message.Signal.NEWER_TERM));
     for (NodeId owner : owners) {
       if (!owner.equals(setup.self())) {
         setup.peers().ask(owner, new StrongMessage.RaftPayload(0, range, message), 0);

@@ -1,5 +1,6 @@
 package aitta.server.strong.replica;
 
+import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Confirmation;
 import aitta.core.raft.Members;
@@ -265,7 +266,7 @@ public record RaftRouter(
     }
     Confirmation confirmation = states().confirmation(range);
     if (confirmation != null && confirmation.isRequestedBy(message)) {
-      byte[] response = RaftFormat.encode(confirmation.responseTo(message));
+      Rope response = RaftFormat.encode(confirmation.responseTo(message));
       setup.peers().ask(from, new StrongMessage.RaftPayload(0, range, response), 0);
       return;
     }

@@ -1,5 +1,6 @@
 package aitta.server.strong.table;
 
+import aitta.core.codec.Rope;
 import aitta.core.raft.Entry;
 import aitta.core.strong.row.EntryEffects;
 
@@ -8,9 +9,9 @@ import aitta.core.strong.row.EntryEffects;
  * when it is applied.
  */
 public final class Change implements Entry.Content {
-  private final byte[] bytes;
+  private final Rope bytes;
 
-  public Change(byte[] bytes) {
+  public Change(Rope bytes) {
     this.bytes = bytes;
   }
 
@@ -18,7 +19,7 @@ public final class Change implements Entry.Content {
     this(effects.encode());
   }
 
-  public byte[] bytes() {
+  public Rope bytes() {
     return bytes;
   }
 
@@ -29,6 +30,6 @@ public final class Change implements Entry.Content {
 
   @Override
   public int sizeBytes() {
-    return bytes.length;
+    return bytes.size();
   }
 }

@@ -3,6 +3,7 @@ package aitta.server.strong.table;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.codec.Rope;
 import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
@@ -43,20 +44,23 @@ public final class RaftFormat {
   }
 
   static byte[] encode(Entry entry) {
-    return write(entry, new Output(30 + entry.content().sizeBytes())).toBytes();
+    return write(entry, new Output(256)).toBytes();
   }
 
   public static Output write(Entry entry, Output out) {
     write(entry.at(), out);
     return entry.content() instanceof Change change
-        ? out.putBytes(change.bytes())
+        ? out.putRope(change.bytes())
         : out.putVarint(0);
   }
 
+  /** Reads an entry whose content is a view of the input. */
   public static Entry readEntry(Input in) {
-    Position at = readPosition(in);
-    byte[] content = in.getBytes();
-    return new Entry(at, content.length == 0 ? Entry.Content.NONE : new Change(content));
+    return entry(readPosition(in), in.getRope());
+  }
+
+  private static Entry entry(Position at, Rope content) {
+    return new Entry(at, content.size() == 0 ? Entry.Content.NONE : new Change(content));
   }
 
   /** Release 1.1.0 knows only the last two flags, and ignores the details above the epoch. */
@@ -108,10 +112,10 @@ public final class RaftFormat {
     return promises;
   }
 
-  public static byte[] encode(Message message) {
+  public static Rope encode(Message message) {
     Output out = new Output(256).putVarint(message.epoch()).putVarint(message.term());
     write(message.body(), out);
-    return out.toBytes();
+    return out.toRope();
   }
 
   private static void write(Message.Body body, Output out) {
@@ -155,7 +159,7 @@ public final class RaftFormat {
    *
    * @throws MalformedException if the bytes are corrupt or the message type is unknown
    */
-  public static Message decodeMessage(byte[] bytes) {
+  public static Message decodeMessage(Rope bytes) {
     Input in = new Input(bytes);
     return new Message((int) in.getVarint(), in.getVarint(), readBody(in));
   }
@@ -208,7 +212,9 @@ public final class RaftFormat {
 
   private static Message.Append readAppend(Input in) {
     Position before = readPosition(in);
-    List<Entry> entries = in.getList(3, () -> readEntry(in));
+    // These entries are copied, because a view would keep a whole frame of other messages in
+    // memory.
+    List<Entry> entries = in.getList(3, () -> entry(readPosition(in), Rope.of(in.getBytes())));
     return new Message.Append(before, entries, in.getVarint(), in.getVarint());
   }
 }

@@ -2,6 +2,7 @@ package aitta.server.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.codec.Rope;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
@@ -48,7 +49,7 @@ class BulkShedderTest {
   @Test
   void dropsRaftMessagesSilentlyButDeliversTheResultsOfReads() {
     livePercent = 95;
-    assertThat(shed(new StrongMessage.RaftPayload(0, 1, new byte[0]))).isTrue();
+    assertThat(shed(new StrongMessage.RaftPayload(0, 1, Rope.EMPTY))).isTrue();
     assertThat(shed(new StrongMessage.ObjectsPage(8, new byte[0]))).isTrue();
     assertThat(shed(new EventualMessage.DataReply(9, Siblings.EMPTY, true))).isFalse();
     assertThat(responses).isEmpty();

@@ -34,7 +34,7 @@ class ChunksTest {
       for (Chunk chunk : all.subList(0, all.size() - 1)) {
         assertThat(chunks.add(chunk, 0)).isNull();
       }
-      assertThat(chunks.add(all.get(all.size() - 1), 0)).isEqualTo(message);
+      assertThat(chunks.add(all.get(all.size() - 1), 0)).isEqualTo(Rope.of(message));
     }
   }
 
@@ -47,8 +47,8 @@ class ChunksTest {
     assertThat(chunks.add(ofA.get(0), 0)).isNull();
     assertThat(chunks.add(ofB.get(0), 0)).isNull();
     assertThat(chunks.add(ofA.get(0), 0)).as("duplicate chunk").isNull();
-    assertThat(chunks.add(ofB.get(1), 0)).isEqualTo(two);
-    assertThat(chunks.add(ofA.get(1), 0)).isEqualTo(one);
+    assertThat(chunks.add(ofB.get(1), 0)).isEqualTo(Rope.of(two));
+    assertThat(chunks.add(ofA.get(1), 0)).isEqualTo(Rope.of(one));
   }
 
   @Test
@@ -60,7 +60,7 @@ class ChunksTest {
       chunks.add(cut(A, transfer, message(2 * Chunk.BYTES, transfer)).get(0), 3000);
     }
     byte[] newest = message(2 * Chunk.BYTES, 14);
-    assertThat(chunks.add(cut(A, 14, newest).get(1), 3000)).isEqualTo(newest);
+    assertThat(chunks.add(cut(A, 14, newest).get(1), 3000)).isEqualTo(Rope.of(newest));
     byte[] oldest = message(2 * Chunk.BYTES, 10);
     assertThat(chunks.add(cut(A, 10, oldest).get(1), 3000))
         .as("evicted by newer messages")
@@ -73,7 +73,7 @@ class ChunksTest {
     List<Chunk> pieces = cut(A, 1, message);
     chunks.add(pieces.get(0), 0);
     chunks.add(pieces.get(1), 999);
-    assertThat(chunks.add(pieces.get(2), 1998)).isEqualTo(message);
+    assertThat(chunks.add(pieces.get(2), 1998)).isEqualTo(Rope.of(message));
   }
 
   @Test
@@ -92,12 +92,12 @@ class ChunksTest {
   @Test
   void messageLargerThanTheAccountArrives() {
     byte[] message = message(9 * Chunk.BYTES, 1);
-    byte[] whole = null;
+    Rope whole = null;
     for (Chunk chunk : cut(A, 1, message)) {
       whole = chunks.add(chunk, 0);
     }
 
-    assertThat(whole).isEqualTo(message);
+    assertThat(whole).isEqualTo(Rope.of(message));
     assertThat(storing.used()).isZero();
   }
 

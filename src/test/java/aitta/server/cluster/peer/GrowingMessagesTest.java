@@ -34,7 +34,10 @@ class GrowingMessagesTest {
         (name, sent) -> {
           byte[] bytes = PeerFormat.encode(sent);
           byte[] grown = new Output(0).putRaw(bytes).putRaw(new byte[] {3, 9, 9}).toBytes();
-          assertThat(PeerFormat.decode(grown)).as(name).usingRecursiveComparison().isEqualTo(sent);
+          assertThat(PeerFormat.decode(grown))
+              .as(name)
+              .usingRecursiveComparison(MessageSamples.byContent())
+              .isEqualTo(sent);
         });
   }
 
@@ -52,7 +55,7 @@ class GrowingMessagesTest {
         assertThat(grown.size()).isGreaterThan(ColdFormat.encode(message).length);
         assertThat(ColdFormat.decode(grown.toByteArray()))
             .as(sample.getKey())
-            .usingRecursiveComparison()
+            .usingRecursiveComparison(MessageSamples.byContent())
             .isEqualTo(message);
       }
     }
@@ -158,7 +161,7 @@ class GrowingMessagesTest {
       if (!isRefusal && !isEmpty(value)) {
         assertThat(value)
             .as("%s: %s", name, component.getName())
-            .usingRecursiveComparison()
+            .usingRecursiveComparison(MessageSamples.byContent())
             .isEqualTo(valueOf(component, sent));
       }
     }

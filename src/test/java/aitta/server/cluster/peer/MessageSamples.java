@@ -1,5 +1,6 @@
 package aitta.server.cluster.peer;
 
+import aitta.core.codec.Rope;
 import aitta.core.fairness.Tenant;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
@@ -45,9 +46,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.assertj.core.api.recursive.comparison.RecursiveComparisonConfiguration;
 
 /** Sample messages of every type. The file {@code messages-2.txt} contains their encoded bytes. */
 final class MessageSamples {
+  /** Compares messages regardless of how ropes are sliced, and of the tokens that keys cache. */
+  static RecursiveComparisonConfiguration byContent() {
+    return RecursiveComparisonConfiguration.builder()
+        .withEqualsForType(Rope::equals, Rope.class)
+        .withIgnoredFieldsMatchingRegexes("(.*\\.)?token")
+        .build();
+  }
+
   private static final NodeId NODE = new NodeId("node-2");
   private static final Key KEY = Key.confidential("bucket", new byte[] {0, -1, '/'});
   private static final Dot DOT = new Dot(0x0123456789abcdefL, 300);
@@ -193,7 +203,7 @@ final class MessageSamples {
   private static Map<String, PeerMessage> ofLogs() {
     Map<String, PeerMessage> all = new LinkedHashMap<>();
     Duration time = Duration.ofMillis(1500);
-    all.put("of-log", new StrongMessage.RaftPayload(0, 17, new byte[] {1, 2}));
+    all.put("of-log", new StrongMessage.RaftPayload(0, 17, Rope.of(new byte[] {1, 2})));
     all.put("doubt-leader", new StrongMessage.LeaderSuspected(0, 17, NODE));
     NodeId origin = new NodeId("node-3");
     all.put("relay-probe", new RelayMessage.Probe(0, origin, NODE, -5_000_000_000L));

@@ -32,7 +32,7 @@ class PeerFormatTest {
         (name, sent) ->
             assertThat(PeerFormat.decode(PeerFormat.encode(sent)))
                 .as(name)
-                .usingRecursiveComparison()
+                .usingRecursiveComparison(MessageSamples.byContent())
                 .isEqualTo(sent));
   }
 
@@ -43,7 +43,7 @@ class PeerFormatTest {
         PeerMessage timed = new PeerMessage.Forwarded(plain.id(), plain.outcome(), 300_000, 7);
         Envelope sent = new Envelope(sample.from(), 9, 1, 0, timed);
         assertThat(PeerFormat.decode(PeerFormat.encode(sent)))
-            .usingRecursiveComparison()
+            .usingRecursiveComparison(MessageSamples.byContent())
             .isEqualTo(sent);
       }
     }
@@ -61,7 +61,7 @@ class PeerFormatTest {
             new EventualMessage.Forward(3, write, 1500, ClientContext.NOTHING));
     Envelope back = PeerFormat.decode(PeerFormat.encode(envelope));
     assertThat(((EventualMessage.Forward) back.message()).write())
-        .usingRecursiveComparison()
+        .usingRecursiveComparison(MessageSamples.byContent())
         .isEqualTo(write);
   }
 
@@ -144,7 +144,7 @@ class PeerFormatTest {
   void storedSampleBytesDecodeToTheExpectedMessages() throws IOException {
     Map<String, Envelope> read = new LinkedHashMap<>();
     golden().forEach((name, bytes) -> read.put(name, PeerFormat.decode(bytes)));
-    assertThat(read).usingRecursiveComparison().isEqualTo(samples);
+    assertThat(read).usingRecursiveComparison(MessageSamples.byContent()).isEqualTo(samples);
   }
 
   @Test

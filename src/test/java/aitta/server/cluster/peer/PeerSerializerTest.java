@@ -6,11 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.Test;
 
 class PeerSerializerTest {
@@ -27,13 +34,52 @@ class PeerSerializerTest {
   }
 
   @Test
-  void decodedMessagesDoNotDependOnTheFrameBuffer() {
+  void decodedMessagesDoNotDependOnAPooledFrameBuffer() {
     for (Object object : List.of(bundle, chunk)) {
-      ByteBuffer frame = ByteBuffer.allocate(64).position(3);
+      ByteBuffer frame = ByteBuffer.allocateDirect(64).position(3);
       serializer.toBinary(object, frame);
       Object decoded = serializer.fromBinary(frame.flip().position(3), serializer.manifest(object));
-      Arrays.fill(frame.array(), (byte) 0);
+      frame.clear().put(new byte[64]);
       assertThat(decoded).isEqualTo(object);
+    }
+  }
+
+  /** Fails if a release of Pekko starts to reuse the arrays of the frames that it receives. */
+  @Test
+  void laterFramesDoNotChangeReceivedMessages() {
+    Config config =
+        ConfigFactory.parseString(
+                """
+                pekko.loglevel = ERROR
+                pekko.actor.provider = remote
+                pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+                pekko.remote.artery.large-message-destinations = ["/system/bulk*"]
+                """)
+            .withFallback(ConfigFactory.load());
+    ActorTestKit sender = ActorTestKit.create("sender", config);
+    ActorTestKit receiver = ActorTestKit.create("receiver", config);
+    try {
+      for (String channel : List.of("gate", "bulk")) {
+        TestProbe<Object> probe = receiver.createTestProbe(channel);
+        String path = ActorRefResolver.get(receiver.system()).toSerializationFormat(probe.ref());
+        ActorRef<Object> remote = ActorRefResolver.get(sender.system()).resolveActorRef(path);
+        List<Object> sent = new ArrayList<>();
+        List<Object> received = new ArrayList<>();
+        for (int i = 0; i < 300; i++) { // This is more than Artery's pools hold.
+          byte[] bytes = new byte[1_000];
+          new Random(i).nextBytes(bytes);
+          sent.add(
+              channel.equals("gate")
+                  ? new Bundle(List.of(Rope.of(bytes)), false)
+                  : new Chunk(chunk.from(), i, 0, 1, Rope.of(bytes)));
+          remote.tell(sent.get(i));
+          received.add(probe.receiveMessage());
+        }
+        assertThat(received).isEqualTo(sent);
+      }
+    } finally {
+      sender.shutdownTestKit();
+      receiver.shutdownTestKit();
     }
   }
 

@@ -3,6 +3,7 @@ package aitta.server.strong.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.Message;
@@ -65,7 +66,7 @@ class EntryLoaderTest {
         return null;
       }
       Position at = new Position(1, 1, ByteBuffer.wrap(row).getLong(row.length - Long.BYTES));
-      return RaftTable.putEntry(new Entry(at, new Change(new byte[ENTRY_BYTES]))).value();
+      return RaftTable.putEntry(new Entry(at, new Change(Rope.of(new byte[ENTRY_BYTES])))).value();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
+import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
@@ -54,7 +55,7 @@ class RaftEventSerializerTest {
   static List<Event> events() {
     return List.of(
         new TermAndVoteRecorded(STATE),
-        new EntriesAppended(List.of(new Entry(AT, new Change(new byte[] {7, 8})))),
+        new EntriesAppended(List.of(new Entry(AT, new Change(Rope.of(new byte[] {7, 8}))))),
         new EntriesTruncated(5),
         new EntriesApplied(300),
         new LogCompacted(AT),
@@ -95,12 +96,12 @@ class RaftEventSerializerTest {
     Holdings has = new Holdings(AT, new Position(1, 2, 1), new Position(1, 2, 9));
     Message message =
         new Message(1, 2, new RecoveryResponse(7, AT, has, true, HardState.Loss.COPIED));
-    byte[] encoded = RaftFormat.encode(message);
+    Rope encoded = RaftFormat.encode(message);
     assertThat(RaftFormat.decodeMessage(encoded)).isEqualTo(message);
 
     byte[] earlier = HexFormat.of().parseHex("01020a000000000000000701020301020303");
-    assertThat(encoded).startsWith(earlier);
-    assertThat(RaftFormat.decodeMessage(earlier).body())
+    assertThat(encoded.toBytes()).startsWith(earlier);
+    assertThat(RaftFormat.decodeMessage(Rope.of(earlier)).body())
         .isEqualTo(new RecoveryResponse(7, AT, Holdings.of(AT), true, HardState.Loss.SUSPECTED));
   }
 
@@ -133,6 +134,7 @@ class RaftEventSerializerTest {
     assertThat(serializer.fromBinary(sample(event), "raft-events"))
         .usingRecursiveComparison()
         .withStrictTypeChecking()
+        .withEqualsForType(Rope::equals, Rope.class)
         .isEqualTo(batch);
   }
 

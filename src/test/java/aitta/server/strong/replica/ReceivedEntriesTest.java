@@ -4,6 +4,7 @@ import static aitta.server.strong.replica.RaftReplicaUnderTest.RANGE;
 import static aitta.server.strong.replica.RaftReplicaUnderTest.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState.Loss;
@@ -35,7 +36,7 @@ class ReceivedEntriesTest {
 
   private static Message.Body append(long index, int bytes) {
     Position before = index == 1 ? Position.START : new Position(1, 1, index - 1);
-    Entry entry = new Entry(new Position(1, 1, index), new Change(new byte[bytes]));
+    Entry entry = new Entry(new Position(1, 1, index), new Change(Rope.of(new byte[bytes])));
     return new Message.Append(before, List.of(entry), 0, 0);
   }
 
@@ -117,7 +118,7 @@ class ReceivedEntriesTest {
   }
 
   private static void deliver(RaftReplicaUnderTest follower, Message.Body body) {
-    byte[] message = RaftFormat.encode(new Message(1, 1, body));
+    Rope message = RaftFormat.encode(new Message(1, 1, body));
     follower.router.answer(
         LEADER, new StrongMessage.RaftPayload(0, RANGE, message), 0, DirectRef.of(reply -> {}));
   }

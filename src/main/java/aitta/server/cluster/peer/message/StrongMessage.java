@@ -1,5 +1,6 @@
 package aitta.server.cluster.peer.message;
 
+import aitta.core.codec.Rope;
 import aitta.core.fairness.Tenant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Confirmation;
@@ -47,7 +48,7 @@ public final class StrongMessage {
    *
    * @param message the encoded Raft message
    */
-  public record RaftPayload(long id, int range, byte[] message) implements PeerRequest {}
+  public record RaftPayload(long id, int range, Rope message) implements PeerRequest {}
 
   /**
    * Requests one page of a range's objects from its Raft leader.
