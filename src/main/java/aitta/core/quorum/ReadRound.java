@@ -239,7 +239,9 @@ public final class ReadRound {
   }
 
   private List<NodeId> nodes(Predicate<Slot> matches) {
-    return slots.keySet().stream().filter(node -> matches.test(slots.get(node))).toList();
+    return count(matches) == 0
+        ? List.of()
+        : slots.keySet().stream().filter(node -> matches.test(slots.get(node))).toList();
   }
 
   /**

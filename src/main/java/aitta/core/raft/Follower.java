@@ -11,7 +11,6 @@ import aitta.core.raft.Message.Confirmed;
 import aitta.core.raft.Message.Signal;
 import aitta.core.raft.Message.SnapshotRequired;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,9 +153,16 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
    * too. It is the only evidence if the leader has compacted the index of the last commit.
    */
   private static boolean conflictsWithCommitted(RaftProtocol raft, Message.Body body) {
-    Position own = raft.log().at(raft.commitIndex());
-    return positionsIn(body)
-        .anyMatch(at -> at.index() <= own.index() ? !matchesUpTo(raft, at) : at.compareTo(own) < 0);
+    if (body instanceof Append append) {
+      boolean conflicts = conflictsWithCommitted(raft, append.before());
+      for (Entry entry : append.entries()) {
+        conflicts = conflicts || conflictsWithCommitted(raft, entry.at());
+      }
+      return conflicts;
+    }
+    return body instanceof Committed committed
+        ? conflictsWithCommitted(raft, committed.last())
+        : body instanceof SnapshotRequired needed && conflictsWithCommitted(raft, needed.base());
   }
 
   /**
@@ -169,13 +175,9 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
     return raft.isLearner() || !Position.continues(now.era(), own.era());
   }
 
-  private static Stream<Position> positionsIn(Message.Body body) {
-    if (body instanceof Append append) {
-      return Stream.concat(Stream.of(append.before()), append.entries().stream().map(Entry::at));
-    }
-    return body instanceof Committed committed
-        ? Stream.of(committed.last())
-        : body instanceof SnapshotRequired needed ? Stream.of(needed.base()) : Stream.empty();
+  private static boolean conflictsWithCommitted(RaftProtocol raft, Position at) {
+    Position own = raft.log().at(raft.commitIndex());
+    return at.index() <= own.index() ? !matchesUpTo(raft, at) : at.compareTo(own) < 0;
   }
 
   /**

@@ -113,7 +113,11 @@ public record ReplicationPlan(List<Region> regions) {
   }
 
   private static int sum(List<Region> regions) {
-    return regions.stream().mapToInt(Region::replicas).sum();
+    int sum = 0;
+    for (Region region : regions) {
+      sum += region.replicas();
+    }
+    return sum;
   }
 
   /** Returns whether the plan distinguishes nodes by their zones, unlike a plain number. */

@@ -195,8 +195,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
    */
   public long highestTimestamp() {
     long highest = newest.timestamp();
-    for (Version version : versions) {
-      highest = Math.max(highest, version.timestamp());
+    for (int i = 0; i < versions.size(); i++) {
+      highest = Math.max(highest, versions.get(i).timestamp());
     }
     return highest;
   }
@@ -204,8 +204,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   /** Returns the total size of all values, in bytes. */
   public long valueBytes() {
     long sum = 0;
-    for (Version version : versions) {
-      sum += version.value().length;
+    for (int i = 0; i < versions.size(); i++) { // An iterator would be allocated for each call.
+      sum += versions.get(i).value().length;
     }
     return sum;
   }
@@ -221,8 +221,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
 
   /** Returns whether any version is a value, even an expired one, rather than a tombstone. */
   public boolean holdsValues() {
-    for (Version version : versions) {
-      if (!version.deleted()) {
+    for (int i = 0; i < versions.size(); i++) {
+      if (!versions.get(i).deleted()) {
         return true;
       }
     }

@@ -27,10 +27,11 @@ import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.TombstoneCollection;
 import aitta.server.support.serialization.ManifestSerializer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,13 +197,13 @@ public final class RangeReplicaSerializer extends ManifestSerializer {
 
   private static Output writePositions(Map<NodeId, PeerPosition> positions, Output out) {
     out.putVarint(positions.size());
-    new TreeMap<>(positions)
-        .forEach(
-            (peer, position) ->
-                out.putString(peer.value())
-                    .putLong(position.incarnation())
-                    .putVarint(position.seqNr())
-                    .putVarint(position.incarnationCount()));
+    NodeId[] peers = positions.keySet().toArray(new NodeId[positions.size()]);
+    Arrays.sort(peers);
+    for (NodeId peer : peers) {
+      PeerPosition position = Objects.requireNonNull(positions.get(peer));
+      out.putString(peer.value()).putLong(position.incarnation());
+      out.putVarint(position.seqNr()).putVarint(position.incarnationCount());
+    }
     return out;
   }
 

@@ -32,7 +32,7 @@ record BatchWriter(
   private static final int BATCH_OVERHEAD_BYTES = 256;
   private static final int ROW_OVERHEAD_BYTES = 32;
 
-  /** A row whose key and value each fit into this many bytes is passed in direct buffers. */
+  /** A row whose value fits into this many bytes is passed in direct buffers. */
   static final int DIRECT_BYTES = 4 << 10;
 
   /** JNI reads direct buffers in place, whereas it copies each array to newly allocated memory. */
@@ -41,7 +41,7 @@ record BatchWriter(
         ThreadLocal.withInitial(
             () ->
                 new DirectRow(
-                    ByteBuffer.allocateDirect(DIRECT_BYTES),
+                    ByteBuffer.allocateDirect(RowKeys.PREFIX_BYTES + RowChange.MAX_ROW_BYTES),
                     ByteBuffer.allocateDirect(DIRECT_BYTES)));
   }
 
@@ -114,15 +114,15 @@ record BatchWriter(
       throws RocksDBException {
     DirectRow direct = DirectRow.OF_THREAD.get();
     for (RowChange change : changes) {
-      byte[] row = RowKeys.of(table, RowKeys.ROW, change.row());
-      if (change.value() == null) {
-        batch.delete(row);
-      } else if (row.length <= DIRECT_BYTES && change.value().length <= DIRECT_BYTES) {
+      byte[] value = change.value();
+      if (value == null) {
+        batch.delete(RowKeys.ofRow(table, change.row(), direct.key()));
+      } else if (value.length <= DIRECT_BYTES) {
         batch.put(
-            direct.key().clear().put(row).flip(),
-            direct.value().clear().put(change.value()).flip());
+            RowKeys.ofRow(table, change.row(), direct.key()),
+            direct.value().clear().put(value).flip());
       } else {
-        batch.put(row, change.value());
+        batch.put(RowKeys.of(table, RowKeys.ROW, change.row()), value);
       }
     }
   }

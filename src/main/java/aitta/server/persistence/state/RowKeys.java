@@ -34,6 +34,11 @@ public final class RowKeys {
     return withTable(table, PREFIX_BYTES + row.length).put(section).put(row).array();
   }
 
+  /** Replaces the content of a buffer with the key of a row, and flips the buffer for reading. */
+  static ByteBuffer ofRow(TableId table, byte[] row, ByteBuffer buffer) {
+    return putTable(table, buffer.clear()).put(ROW).put(row).flip();
+  }
+
   /** Returns the inclusive lower bound of the table's keys. */
   public static byte[] start(TableId table) {
     return withTable(table, TABLE_BYTES).array();
@@ -70,10 +75,11 @@ public final class RowKeys {
   }
 
   private static ByteBuffer withTable(TableId table, int keyBytes) {
-    return ByteBuffer.allocate(keyBytes)
-        .put(table.kind())
-        .putInt(table.range())
-        .putInt(table.taken());
+    return putTable(table, ByteBuffer.allocate(keyBytes));
+  }
+
+  private static ByteBuffer putTable(TableId table, ByteBuffer buffer) {
+    return buffer.put(table.kind()).putInt(table.range()).putInt(table.taken());
   }
 
   /** Returns the row key of a RocksDB key. Keys outside the table's rows map to their bounds. */

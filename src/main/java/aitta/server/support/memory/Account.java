@@ -344,6 +344,9 @@ public final class Account {
 
   /** Returns the oldest eligible permit of the tenant that holds least. */
   private @Nullable Permit neediest(Set<Permit> waiting, Predicate<Permit> isEligible) {
+    if (waiting.isEmpty()) {
+      return null; // This is the usual case, which should not allocate an iterator.
+    }
     Permit best = null;
     for (Permit one : waiting) {
       if ((best == null || usageOf(one).bytes < usageOf(best).bytes) && isEligible.test(one)) {

@@ -38,7 +38,7 @@ record ReadConditions(
   /** Evaluates the preconditions for the versions that the client would see. */
   Verdict evaluate(ClientView view, long nowMillis) {
     long modified = view instanceof ClientView.One one ? lastModified(one, nowMillis) : -1;
-    return evaluate(view.currentEtag(), modified);
+    return evaluate(ifMatch == null && ifNoneMatch == null ? null : view.currentEtag(), modified);
   }
 
   /**
