@@ -12,9 +12,12 @@
 #   delete            500 MB are written to an eventual bucket, and deleted.
 #   expiry            500 MB are written to an eventual bucket, and expire.
 #   repair            A node has missed 1 % of a million keys of 1 KiB, and no hints are left.
-#   soak              Nodes with 10 GB each serve a mixed load for MINUTES (default 60), through a continuous backup, a
-#                     rolling restart, kills, a replaced disk, a join and a leave. Every acknowledged write is verified,
-#                     and again after a restore into a new cluster.
+#   soak              Nodes with 10 GB each, a secret and tokens serve two tenants for MINUTES (default 60). The quiet one
+#                     sends 80 requests a second, and the greedy one as many as it can on 400 connections. Meanwhile the
+#                     cluster goes through a continuous backup, a rolling restart, kills, a declared restore of one node
+#                     from a volume snapshot, a replaced disk, a join and a leave. Every acknowledged write is verified,
+#                     and again after a restore into a new cluster. A table shows each tenant's failed and late requests
+#                     by event. The tenants also try nodes that are not running, and those failures are called "down".
 #
 # These environment variables change a case. Variables that begin with AITTA_ reach the nodes.
 #
@@ -29,8 +32,8 @@
 #
 # The exit code is 1 if the result did not arrive in time or a write was lost. The script needs Linux, a JDK, and the
 # programs unshare, ip and tc. It runs in a network namespace of its own. The nodes' logs remain in
-# target/large-data/CASE, and their data is deleted.
+# target/large-data/CASE, as do their metrics from the soak, and their data is deleted.
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-[ $# = 3 ] || [ $# = 4 ] || { sed -n '2,32s/^# \?//p' "$0" >&2; exit 2; }
+[ $# = 3 ] || [ $# = 4 ] || { sed -n '2,35s/^# \?//p' "$0" >&2; exit 2; }
 exec "$here/launch.sh" LargeData "$2" "$@"

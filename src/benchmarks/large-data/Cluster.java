@@ -71,7 +71,8 @@ final class Cluster {
 
   /** Lets a node hand over its ranges, waits until it has exited, and deletes its data. */
   void retire(Node node, double seconds) throws Exception {
-    Http.json("POST", node.url + "/v1/cluster/nodes/" + node.name + "/leave", "").successful();
+    String url = node.url + "/v1/cluster/nodes/" + node.name + "/leave";
+    require(node.name + " to begin to leave", 60, () -> Http.json("POST", url, "").status() / 100 == 2);
     require(node.name + " to leave", seconds, () -> !node.isRunning());
     nodes.remove(node);
     node.loseDisk();
@@ -97,6 +98,15 @@ final class Cluster {
 
   /** Returns whether all nodes are up, and no hint, transfer or recovery is pending. */
   boolean isHealthy() throws IOException {
+    return isWithout("catchingUp|hintsHeld");
+  }
+
+  /** Returns whether all nodes are up, and no transfer or recovery is pending. */
+  boolean hasRecovered() throws IOException {
+    return isWithout("catchingUp");
+  }
+
+  private boolean isWithout(String backlogs) throws IOException {
     if (!Http.get(first().url + "/v1/cluster/replicas").text().contains("\"rangesChanging\":0")) {
       return false;
     }
@@ -104,7 +114,7 @@ final class Cluster {
       String report = Http.get(node.url + "/v1/cluster").successful().text();
       boolean isSettled =
           matches("\"status\":\"up\"", report).count() == nodes.size()
-              && matches("\"(catchingUp|hintsHeld)\":[1-9]|\"rangesOwned\":0", report).findAny().isEmpty()
+              && matches("\"(" + backlogs + ")\":[1-9]|\"rangesOwned\":0", report).findAny().isEmpty()
               && report.contains("\"transfers\":[]")
               && report.contains("\"heldUpBy\":[]");
       if (!isSettled || node.metric("aitta_replica_ranges_catching_up") > 0) {
@@ -215,6 +225,9 @@ final class Cluster {
   static String run(String... command) throws Exception {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+    if (Http.token != null) {
+      builder.environment().put("AITTA_TOKEN", Http.token);
+    }
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes());
     if (process.waitFor() != 0) {

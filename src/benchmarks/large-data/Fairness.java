@@ -126,7 +126,7 @@ final class Fairness {
     Files.write(Path.of(System.getenv("AITTA_TOKENS_FILE")), lines);
   }
 
-  private static String tokenLine(String name, String role, String... prefixes) throws Exception {
+  static String tokenLine(String name, String role, String... prefixes) throws Exception {
     byte[] hash = MessageDigest.getInstance("SHA-256").digest(token(name).getBytes(StandardCharsets.UTF_8));
     String grants = Stream.of(prefixes)
         .map(prefix -> format("{\"role\":\"%s\",\"buckets\":\"%s\"}", role, prefix))

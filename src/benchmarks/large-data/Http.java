@@ -10,26 +10,31 @@ import java.nio.charset.StandardCharsets;
 record Http(int status, String location, byte[] body) {
   private static final int TIMEOUT_MILLIS = 35_000;
 
-  /** The token of all requests, or null if the nodes need none. */
+  /** The token of the requests that name no other, or null if the nodes need none. */
   static volatile String token;
 
   static Http get(String url) throws IOException {
-    return send("GET", url, null, null);
+    return send(token, "GET", url, null);
   }
 
   static Http json(String method, String url, String document) throws IOException {
-    return send(method, url, "application/json", document.getBytes(StandardCharsets.UTF_8));
+    return send(token, method, url, "application/json", document.getBytes(StandardCharsets.UTF_8));
   }
 
   static Http put(String url, byte[] value) throws IOException {
-    return send("PUT", url, "application/octet-stream", value);
+    return send(token, "PUT", url, value);
   }
 
   static Http delete(String url) throws IOException {
-    return send("DELETE", url, null, null);
+    return send(token, "DELETE", url, null);
   }
 
-  private static Http send(String method, String url, String type, byte[] body) throws IOException {
+  /** Sends a request with the given token. The value is null if the request has no body. */
+  static Http send(String token, String method, String url, byte[] value) throws IOException {
+    return send(token, method, url, "application/octet-stream", value);
+  }
+
+  private static Http send(String token, String method, String url, String type, byte[] body) throws IOException {
     HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
     connection.setRequestMethod(method);
     connection.setRequestProperty("Accept", "*/*");

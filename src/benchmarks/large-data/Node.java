@@ -3,14 +3,38 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** One node process. Node number 3 is named n3, and has the address 127.0.0.13, or 127.0.1.13 in subnet 1. */
 final class Node {
   static final int HTTP_PORT = 8080;
   static final int REDIS_PORT = 6379;
+
+  /** One response of /metrics. */
+  record Metrics(String text) {
+    /** Returns the sum of a metric over all its labels. */
+    long sum(String metric) {
+      return sumOf(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"));
+    }
+
+    long oldGenerationBytes() {
+      return sumOf(line -> line.startsWith("jvm_memory_used_bytes{") && line.matches(".*(Old|Tenured) Gen.*"));
+    }
+
+    /** Returns the states of the node, and the kinds of alerts that it sees in the cluster. */
+    List<String> statesAndAlerts() {
+      return Cluster.matches("aitta_(?:node_state|alerts)\\{.*(?:state|kind)=\"([^\"]*)\".*} 1", text)
+          .map(match -> match.group(1)).distinct().toList();
+    }
+
+    private long sumOf(Predicate<String> lines) {
+      return (long) text.lines().filter(lines).mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
+    }
+  }
 
   final String name;
   final String host;
@@ -45,15 +69,19 @@ final class Node {
 
   void awaitReady() throws Exception {
     Cluster.require(name + " to become ready", 300, () -> {
-      if (!isRunning()) {
-        throw new IllegalStateException(name + " has exited; see its log in " + Cluster.WORK);
-      }
+      requireRunning();
       return Http.get(url + "/health/ready").status() == 200;
     });
   }
 
   boolean isRunning() {
     return process != null && process.isAlive();
+  }
+
+  void requireRunning() {
+    if (!isRunning()) {
+      throw new IllegalStateException(name + " has exited with code " + process.exitValue() + "; see its log in " + Cluster.WORK);
+    }
   }
 
   void stop() throws InterruptedException {
@@ -74,15 +102,30 @@ final class Node {
     Cluster.run("sh", "-c", "kill -" + signal + " " + process.pid());
   }
 
+  /** Returns whether all threads have obeyed the signal STOP. A thread first finishes its current write to a file. */
+  boolean isFrozen() throws IOException {
+    try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(process.pid()), "task"))) {
+      for (Path thread : threads.toList()) {
+        if (!Files.readString(thread.resolve("status")).contains("State:\tT")) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
   /** Kills the node and deletes its data. */
   void loseDisk() {
     kill();
     Cluster.delete(directory);
   }
 
-  /** Returns the sum of a metric over all its labels. */
+  Metrics metrics() throws IOException {
+    return new Metrics(Http.get(url + "/metrics").successful().text());
+  }
+
   long metric(String metric) throws IOException {
-    return sumOf(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"));
+    return metrics().sum(metric);
   }
 
   /** Returns the size of the live values in all the node's replicas. */
@@ -90,17 +133,6 @@ final class Node {
     String report = Http.get(url + "/v1/cluster").successful().text();
     return Cluster.matches("\"id\":\"" + name + "\"[^}]*\"bytes\":(\\d+)", report)
         .mapToLong(match -> Long.parseLong(match.group(1)))
-        .sum();
-  }
-
-  long oldGenerationBytes() throws IOException {
-    return sumOf(line -> line.startsWith("jvm_memory_used_bytes{") && line.matches(".*(Old|Tenured) Gen.*"));
-  }
-
-  private long sumOf(Predicate<String> lines) throws IOException {
-    return (long) Http.get(url + "/metrics").successful().text().lines()
-        .filter(lines)
-        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
         .sum();
   }
 

@@ -1,72 +1,79 @@
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.DoubleAccumulator;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Runs a steady load through the routine operations of a cluster, and verifies every acknowledged write. It
+ * Runs a quiet and a greedy tenant through the routine operations of a cluster, and verifies every acknowledged write. It
  * then destroys the cluster, restores the backup, and verifies the writes again.
- *
- * <p>Each key belongs to one worker, which repeats a write until it is acknowledged. The expected state of a key
- * therefore follows from its number of writes, and the program stores no values.
  */
 final class Soak {
-  private static final int WORKERS = 16;
-  private static final int MAX_UNAVAILABLE_SECONDS = 900;
-  private static final int OPERATIONS_PER_SECOND = 80;
+  private static final int QUIET_WORKERS = 16;
+  /** Each worker sends two requests per interval, so the quiet tenant sends up to 80 a second. */
+  private static final int QUIET_INTERVAL_MILLIS = 400;
+  /** With a multiple of 100, each worker keeps to one size of value, so that few megabytes are in this program's heap. */
+  private static final int GREEDY_WORKERS = 400;
+  private static final int GREEDY_KEYS = 10 * GREEDY_WORKERS;
   private static final int WAIT_SECONDS = LargeData.setting("WAIT_SECONDS", 300);
-  private static final double MEAN_VALUE_BYTES = 0.5 * 200 + 0.3 * 4096 + 0.17 * 65_536 + 0.03 * 1_000_000;
+  /** An overloaded owner can miss a write until the next run of anti-entropy, which is due every 10 minutes. */
+  private static final int REPAIR_SECONDS = Math.min(WAIT_SECONDS, 1200);
   private static final long MIN_FREE_DISK_BYTES = 2L << 30;
-  private static final int PAGE_BYTES = 4096;
-  private static final int UNIQUE_BYTES_PER_PAGE = 64;
-  private static final int SHARED_PAGES = 18;
+  private static final long START = System.nanoTime();
 
   interface Work {
     void run(int worker) throws Exception;
   }
 
+  private final String program;
   private final Cluster cluster;
   private final double seconds;
   private final int ttlSeconds;
-  private final byte[] sharedPages = new byte[SHARED_PAGES * PAGE_BYTES];
-  private final int[] versions;
-  // A value with a time to live expires between these two times, in seconds since the start.
-  private final double[] expiresFrom;
-  private final double[] expiresUntil;
-  private final long start = System.nanoTime();
-  private final LongAdder writes = new LongAdder();
-  private final LongAdder reads = new LongAdder();
-  private final Map<String, Long> retriesByCause = new ConcurrentSkipListMap<>();
-  private final DoubleAccumulator slowestSeconds = new DoubleAccumulator(Math::max, 0);
-  private final LongAdder wrong = new LongAdder();
-  private double loadedAt; // In seconds since the start. Only the operator's thread uses it.
-  private volatile String phase = "loading";
-  private volatile boolean isOver;
-  private volatile boolean hasOperationFailed;
+  private final SoakTenant quiet;
+  private final SoakTenant greedy;
+  private final List<SoakTenant> tenants;
+  // One thread at a time uses these fields. The times are in seconds since the start.
+  private final Map<String, Double> secondsByEvent = new LinkedHashMap<>();
+  private double enteredAt;
+  private double loadedAt;
+  private boolean hasOperationFailed;
+  private volatile String event = "loading";
 
   Soak(String program, double scale, double minutes) throws Exception {
+    this.program = program;
     this.seconds = 60 * minutes;
     this.ttlSeconds = (int) Math.max(10, seconds / 12);
-    // A tenth of the keys expire, and some are deleted at any time, so there are more keys than the size needs.
-    this.versions = new int[(int) Math.max(1000, 1.18 * 10e9 * scale / MEAN_VALUE_BYTES)];
-    this.expiresFrom = new double[versions.length];
-    this.expiresUntil = new double[versions.length];
-    new SplittableRandom(0).nextBytes(sharedPages);
     // With the default grace period of a day, the soak would end before any tombstone is collected.
-    this.cluster = new Cluster(program, "aitta.tombstone.grace = " + ttlSeconds + "s");
+    this.cluster = new Cluster(program, createCredentials(program), "aitta.tombstone.grace = " + ttlSeconds + "s");
+    // A tenth of the keys expire, and some are deleted at any time, so there are more keys than the size needs.
+    int keys = (int) Math.max(1000, 1.18 * 10e9 * scale / SoakTenant.MEAN_VALUE_BYTES);
+    this.quiet = new SoakTenant(cluster, "quiet", "redis-0", keys, ttlSeconds, () -> event);
+    this.greedy = new SoakTenant(cluster, "greedy", "redis-1", GREEDY_KEYS, ttlSeconds, () -> event);
+    this.tenants = List.of(quiet, greedy);
+  }
+
+  /** Writes a secret and a tokens file, and returns the settings that name them. */
+  private static String createCredentials(String program) throws Exception {
+    Path folder = Cluster.WORK.resolveSibling("soak-credentials");
+    Cluster.delete(folder);
+    Path secret = Files.createDirectories(folder).resolve("secret");
+    Cluster.run(program, "secret", "--file", secret.toString());
+    Path tokens = Files.write(folder.resolve("tokens"), List.of(
+        Fairness.tokenLine("admin", "admin", ""),
+        Fairness.tokenLine("quiet", "writer", "quiet-", "redis-0"),
+        Fairness.tokenLine("greedy", "writer", "greedy-", "redis-1")));
+    Http.token = Fairness.token("admin");
+    return "aitta.security { secret-file = \"" + secret + "\", tokens-file = \"" + tokens + "\" }";
   }
 
   /** Runs the work in several threads, and throws as soon as one of them fails. */
@@ -90,67 +97,92 @@ final class Soak {
   }
 
   boolean run() throws Exception {
-    cluster.createBucket("eventual", false);
-    cluster.createBucket("strong", true);
     Thread reporter = new Thread(this::reportRegularly);
     reporter.setDaemon(true);
     reporter.start();
-    forEachKey(this::write);
-    inParallel(WORKERS + 1, worker -> {
-      if (worker == WORKERS) {
-        try {
-          operate();
-        } catch (IllegalStateException e) {
-          // The writes are still worth verifying.
-          LargeData.print("FAILED: %s", e.getMessage());
-          hasOperationFailed = true;
+    quiet.writeAll();
+    loadedAt = now();
+    enter("backup");
+    try {
+      inParallel(3, part -> {
+        switch (part) {
+          case 0 -> quiet.serve(QUIET_WORKERS, QUIET_INTERVAL_MILLIS);
+          case 1 -> greedy.serve(GREEDY_WORKERS, 0);
+          default -> {
+            attempt(unused -> operate());
+            tenants.forEach(SoakTenant::stop);
+          }
         }
-        isOver = true;
-      } else {
-        serve(worker);
-      }
-    });
+      });
+    } finally {
+      enter("settling");
+      printOutcomes();
+    }
     double lastWrite = now();
-    int incomplete = verifyAll();
+    attempt(unused -> {
+      Cluster.require("a healthy cluster after the load", REPAIR_SECONDS, cluster::isHealthy);
+      // These alerts last until an operator accepts a loss.
+      Cluster.require("a cluster without evidence of an undeclared restore", 10,
+          () -> Cluster.matches("\"kind\":\"(rolled-back|diverged)\"", clusterReport()).findAny().isEmpty());
+    });
+    verifyAll();
     // The metric is rounded down to whole seconds.
     Cluster.require("a backup of the last write", WAIT_SECONDS, () -> isBackedUpWithin(now() - lastWrite - 2));
-    enter("restoring");
+    enter("restore backup");
     LargeData.print("%s", cluster.rebuildFrom("soak"));
-    incomplete += verifyAll();
-    LargeData.print("soak: %d keys, %d acknowledged writes, %d verified reads, %d WRONG, %d samples INCOMPLETE",
-        versions.length, writes.sum(), reads.sum(), wrong.sum(), incomplete);
-    return wrong.sum() == 0 && incomplete == 0 && !hasOperationFailed;
+    verifyAll();
+    return !hasOperationFailed && quiet.wrong.sum() + greedy.wrong.sum() == 0;
   }
 
-  /** Reads every key, and returns the number of incomplete samples. */
-  private int verifyAll() throws Exception {
+  /** Reports a failure and continues, because the writes are still worth verifying. */
+  private void attempt(Work work) throws Exception {
+    try {
+      work.run(0);
+    } catch (IOException | RuntimeException e) {
+      hasOperationFailed = true;
+      log("FAILED during \"%s\": %s", event, e);
+      Cluster.await(10, () -> {
+        log("%s", clusterReport());
+        return true;
+      });
+    }
+  }
+
+  private String clusterReport() throws IOException {
+    return Http.get(cluster.first().url + "/v1/cluster").successful().text();
+  }
+
+  private void verifyAll() throws Exception {
     enter("verifying");
-    // The owners come first, because reads would repair them.
-    int incomplete = incompleteSamples();
-    forEachKey(this::verify);
+    for (SoakTenant tenant : tenants) {
+      // The owners come first, because reads would repair them.
+      tenant.checkOwners(REPAIR_SECONDS);
+      tenant.verifyAll();
+    }
     report();
-    return incomplete;
+    for (SoakTenant tenant : tenants) {
+      log("%s: %d acknowledged writes, %d verified reads, %d WRONG%s", tenant.name, tenant.writes.sum(), tenant.reads.sum(),
+          tenant.wrong.sum(), hasOperationFailed ? "; an operation has FAILED" : "");
+    }
   }
 
   // The operator
 
   /** Starts the operations in the first 60 % of the time, so that the rest shows whether the nodes stay level. */
   private void operate() throws Exception {
-    loadedAt = now();
-    enter("backup");
     String schedule = String.format("{\"name\":\"soak\",\"every\":\"%ds\",\"keep\":\"%ds\"}",
         (int) Math.max(5, seconds / 60), ttlSeconds);
     Cluster.require("the backup to start", secondsLeft(),
         () -> Http.json("POST", cluster.first().url + "/v1/cluster/backup", schedule).status() / 100 == 2);
     // A restart would discard an unfinished full backup, but the other operations need their time too.
     boolean isSaved = Cluster.await(0.2 * seconds, () -> isBackedUpWithin(ttlSeconds));
-    LargeData.print("%6.0f s  the full backup %s", now(), isSaved ? "is complete" : "is still running");
+    log("the full backup %s", isSaved ? "is complete" : "is still running");
 
     steadyUntil(0.1);
     for (Node node : cluster.nodes) {
       enter("restart " + node.name);
       node.stop();
-      startAndAwaitHealth(node);
+      startAndAwaitRecovery(List.of(node));
     }
 
     steadyUntil(0.15);
@@ -158,32 +190,52 @@ final class Soak {
     crash(cluster.nodes);
 
     steadyUntil(0.2);
+    restoreFromSnapshot(cluster.first());
+
+    steadyUntil(0.3);
     enter("replace disk");
     cluster.third().loseDisk();
-    startAndAwaitHealth(cluster.third());
+    startAndAwaitRecovery(List.of(cluster.third()));
 
     steadyUntil(0.4);
-    enter("new node");
+    enter("join");
     Node added = cluster.add();
     added.start();
-    Cluster.require("the new node's first ranges", secondsLeft(), () -> added.metric("aitta_ring_ranges_owned") > 0);
+    await("the new node's first ranges", () -> added.metric("aitta_ring_ranges_owned") > 0);
     crash(List.of(cluster.third()));
-    // The cluster also looks healthy between two transfers, so wait until the new node has about its share.
-    Cluster.require("the new node's share", secondsLeft(),
+    enter("join");
+    // The cluster also looks recovered between two transfers, so wait until the new node has about its share.
+    await("the new node's share",
         () -> added.metric("aitta_ring_ranges_owned") >= 0.9 * cluster.first().metric("aitta_ring_ranges_owned")
-            && cluster.isHealthy());
+            && cluster.hasRecovered());
 
     steadyUntil(0.6);
     enter("leave");
     cluster.retire(cluster.nodes.get(1), secondsLeft());
 
     steadyUntil(1);
-    Cluster.require("a recent backup on every node", secondsLeft(), () -> isBackedUpWithin(ttlSeconds));
+    await("a recent backup on every node", () -> isBackedUpWithin(ttlSeconds));
   }
 
-  /** All operations share one deadline, which bounds the length of the soak. */
-  private double secondsLeft() {
-    return Math.max(1, loadedAt + seconds + WAIT_SECONDS - now());
+  /** Rolls a node back by a twentieth of the soak, as "Restore from volume snapshots" in operations.md describes. */
+  private void restoreFromSnapshot(Node node) throws Exception {
+    enter("snapshot " + node.name);
+    VolumeSnapshot snapshot = VolumeSnapshot.of(node);
+    long copiedAt = System.currentTimeMillis();
+    log("%s resumes", node.name);
+    Thread.sleep((long) (1000 * seconds / 20));
+
+    enter("restore " + node.name);
+    snapshot.restore();
+    log("the fingerprint is unchanged: %s", snapshot.fingerprint());
+    log("%s", Cluster.run(program, "mark-restored", node.directory.toString()).strip());
+    long startedAt = System.currentTimeMillis();
+    List<Integer> quietKeys = quiet.watchWrites(copiedAt, startedAt);
+    // The greedy tenant soon overwrites its keys, so they are checked only at the end.
+    greedy.watchWrites(copiedAt, startedAt);
+    startAndAwaitRecovery(List.of(node));
+    log("%s has caught up", node.name);
+    quiet.checkReplicasOf(node, startedAt, quietKeys, Math.min(REPAIR_SECONDS, secondsLeft()));
   }
 
   /** Kills the nodes, and starts them again once they have missed some writes. */
@@ -191,16 +243,31 @@ final class Soak {
     enter("kill " + String.join(",", nodes.stream().map(node -> node.name).toList()));
     nodes.forEach(Node::kill);
     Thread.sleep((long) (1000 * seconds / 120));
+    startAndAwaitRecovery(nodes);
+  }
+
+  /** Does not wait for the hints, because an overloaded cluster keeps creating new ones. */
+  private void startAndAwaitRecovery(List<Node> nodes) throws Exception {
     for (Node node : nodes) {
       node.start();
     }
-    Cluster.require("a healthy cluster after a crash", secondsLeft(), cluster::isHealthy);
+    for (Node node : nodes) {
+      await(node.name + " to serve", () -> Http.get(node.url + "/health/serving").status() == 200);
+    }
+    await("the cluster to recover", cluster::hasRecovered);
   }
 
-  private void startAndAwaitHealth(Node node) throws Exception {
-    node.start();
-    node.awaitReady();
-    Cluster.require("a healthy cluster after the start of " + node.name, secondsLeft(), cluster::isHealthy);
+  /** Waits for a condition, unless a node exits. */
+  private void await(String what, Callable<Boolean> condition) throws Exception {
+    Cluster.require(what, secondsLeft(), () -> {
+      cluster.nodes.forEach(Node::requireRunning);
+      return condition.call();
+    });
+  }
+
+  /** All operations share one deadline, which bounds the length of the soak. */
+  private double secondsLeft() {
+    return Math.max(1, loadedAt + seconds + WAIT_SECONDS - now());
   }
 
   private boolean isBackedUpWithin(double ageSeconds) throws IOException {
@@ -215,158 +282,39 @@ final class Soak {
   }
 
   private void steadyUntil(double fraction) throws InterruptedException {
-    enter("steady");
-    Thread.sleep((long) Math.max(0, 1000 * (loadedAt + fraction * seconds - now())));
-  }
-
-  private void enter(String next) {
-    LargeData.print("%6.0f s  %s", now(), next);
-    phase = next;
-  }
-
-  // The clients
-
-  private void forEachKey(Work work) throws Exception {
-    AtomicInteger next = new AtomicInteger();
-    inParallel(WORKERS, worker -> {
-      for (int key = next.getAndIncrement(); key < versions.length; key = next.getAndIncrement()) {
-        work.run(key);
-      }
-    });
-  }
-
-  /** Verifies a random key and then overwrites it, so that no write is replaced before it has been checked. */
-  private void serve(int worker) throws Exception {
-    long pauseNanos = 2_000_000_000L * WORKERS / OPERATIONS_PER_SECOND;
-    while (!isOver) {
-      long began = System.nanoTime();
-      int key = worker + WORKERS * ThreadLocalRandom.current().nextInt(versions.length / WORKERS);
-      verify(key);
-      write(key);
-      Thread.sleep(Math.max(0, (pauseNanos - (System.nanoTime() - began)) / 1_000_000));
+    long millis = (long) (1000 * (loadedAt + fraction * seconds - now()));
+    if (millis > 0) {
+      enter("steady");
+      Thread.sleep(millis);
     }
-  }
-
-  private void write(int key) throws Exception {
-    versions[key]++;
-    byte[] value = value(key);
-    String query = "?strict=true" + (value != null && expires(key) ? "&ttl=" + ttlSeconds + "s" : "");
-    expiresFrom[key] = now() + ttlSeconds - 2;
-    request(key, query, url -> value == null ? Http.delete(url) : Http.put(url, value));
-    expiresUntil[key] = now() + ttlSeconds + 2;
-    writes.increment();
-  }
-
-  private void verify(int key) throws Exception {
-    double before = now();
-    Http response = request(key, "?strict=true", Http::get);
-    byte[] value = value(key);
-    boolean mayBeAbsent = value == null || expires(key) && now() > expiresFrom[key];
-    boolean mayBePresent = value != null && !(expires(key) && before > expiresUntil[key]);
-    reads.increment();
-    if (response.status() == 404 ? !mayBeAbsent : !mayBePresent || !Arrays.equals(value, response.body())) {
-      wrong.increment();
-      LargeData.print("WRONG: after write %d, %s/%s has status %d and %d bytes; its owners have %s", versions[key],
-          bucket(key), Cluster.key(key), response.status(), response.body().length, explain(key));
-    }
-  }
-
-  /** Counts the sampled keys whose three owners lack a common version, since a quorum read would hide an empty replica. */
-  private int incompleteSamples() throws Exception {
-    List<Integer> samples = new ArrayList<>(new SplittableRandom(0).ints(0, versions.length)
-        .filter(key -> value(key) != null && !expires(key)).limit(1000).boxed().toList());
-    Cluster.await(60, () -> {
-      for (Integer key : List.copyOf(samples)) {
-        List<String> tags = Cluster.matches("\"etag\":\"[^\"]*\"", explain(key)).map(match -> match.group()).toList();
-        if (tags.size() == 3 && tags.stream().distinct().count() == 1) {
-          samples.remove(key);
-        }
-      }
-      return samples.isEmpty();
-    });
-    for (int key : samples.subList(0, Math.min(10, samples.size()))) {
-      LargeData.print("INCOMPLETE: the owners of %s/%s have %s", bucket(key), Cluster.key(key), explain(key));
-    }
-    return samples.size();
-  }
-
-  private String explain(int key) throws Exception {
-    return request(key, "?explain=true", Http::get).text();
-  }
-
-  private interface Request {
-    Http send(String url) throws IOException;
-  }
-
-  /** Sends a request to random nodes, until one neither refuses nor fails it. */
-  private Http request(int key, String query, Request request) throws Exception {
-    long began = System.nanoTime();
-    String failure = "";
-    while (Cluster.secondsSince(began) < MAX_UNAVAILABLE_SECONDS) {
-      List<Node> nodes = List.copyOf(cluster.nodes);
-      Node node = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
-      try {
-        Http response = request.send(node.url + "/v1/buckets/" + bucket(key) + "/keys/" + Cluster.key(key) + query);
-        if (response.status() < 400 || response.status() == 404) {
-          slowestSeconds.accumulate(Cluster.secondsSince(began));
-          return response;
-        }
-        failure = response.text();
-        retriesByCause.merge(Integer.toString(response.status()), 1L, Long::sum);
-        if (response.status() == 500) {
-          LargeData.print("%6.0f s  INTERNAL ERROR on %s: %s", now(), node.name, failure.strip());
-        }
-        if (response.status() < 500 && response.status() != 408 && response.status() != 429) {
-          throw new IllegalStateException("a request for " + Cluster.key(key) + " was rejected: " + failure);
-        }
-      } catch (IOException e) {
-        failure = e.toString();
-        retriesByCause.merge("connection", 1L, Long::sum);
-      }
-      Thread.sleep(100);
-    }
-    throw new IOException(
-        bucket(key) + "/" + Cluster.key(key) + " was unavailable for " + MAX_UNAVAILABLE_SECONDS + " s: " + failure);
-  }
-
-  // The data. A key's size, bucket and time to live depend on different digits of its number.
-
-  private static String bucket(int key) {
-    int digit = key / 100 % 10;
-    return digit < 6 ? "eventual" : digit < 9 ? "strong" : "redis-0";
-  }
-
-  private static boolean expires(int key) {
-    return (key + key / 1000) % 10 == 0;
-  }
-
-  /**
-   * Returns the value of the key's last write, or null if that was a delete, as every twentieth write is.
-   *
-   * <p>Values share most of their bytes, but no page repeats within the 64 KiB window of RocksDB's compression, which
-   * treats each large value separately. The nodes therefore store the full size, while the backups compress well.
-   * Otherwise the backups would triple the disk space that the soak needs.
-   */
-  private byte[] value(int key) {
-    SplittableRandom random = new SplittableRandom((long) key << 32 | versions[key]);
-    if (random.nextInt(20) == 0) {
-      return null;
-    }
-    int percentile = key % 100;
-    ByteBuffer value = ByteBuffer.allocate(percentile < 50 ? 200 : percentile < 80 ? 4096 : percentile < 97 ? 65_536 : 1_000_000);
-    byte[] unique = new byte[UNIQUE_BYTES_PER_PAGE];
-    for (int page = random.nextInt(SHARED_PAGES); value.hasRemaining(); page = (page + 1) % SHARED_PAGES) {
-      random.nextBytes(unique);
-      value.put(unique);
-      value.put(sharedPages, page * PAGE_BYTES, Math.min(value.remaining(), PAGE_BYTES - unique.length));
-    }
-    return value.array();
   }
 
   // Reporting
 
-  private double now() {
-    return Cluster.secondsSince(start);
+  private static double now() {
+    return Cluster.secondsSince(START);
+  }
+
+  /** Prints a line with the seconds since the start, and with the time in UTC, by which it can be found in the nodes' logs. */
+  static void log(String format, Object... values) {
+    LargeData.print("%6.0f s  %tT  %s", now(), LocalTime.now(ZoneOffset.UTC), String.format(Locale.ROOT, format, values));
+  }
+
+  private void enter(String next) {
+    log("event: %s", next);
+    secondsByEvent.merge(event, now() - enteredAt, Double::sum);
+    enteredAt = now();
+    event = next;
+  }
+
+  private void printOutcomes() {
+    Map<String, Double> rows = new LinkedHashMap<>(secondsByEvent);
+    rows.put(SoakTenant.TOTAL, now() - loadedAt);
+    for (SoakTenant tenant : tenants) {
+      LargeData.print("%nThe %s tenant. A success is late after 300 ms, and the total omits the loading.", tenant.name);
+      rows.forEach((name, length) -> LargeData.print("%-14s %5.0f s %s", name, length, tenant.outcomes(name)));
+    }
+    LargeData.print("");
   }
 
   private void reportRegularly() {
@@ -386,26 +334,38 @@ final class Soak {
   }
 
   private void report() throws Exception {
+    String current = event;
     StringBuilder lines = new StringBuilder();
+    for (SoakTenant tenant : tenants) {
+      lines.append(String.format("%n          %-6s %s", tenant.name, tenant.outcomes(current)));
+    }
     for (Node node : cluster.nodes) {
       lines.append("\n          ").append(node.name).append(": ").append(describe(node));
     }
-    LargeData.print("%6.0f s  %-12s writes %d, reads %d, retries %s, slowest %.1f s; backups %d MB, free %d MB%s",
-        now(), phase, writes.sum(), reads.sum(), retriesByCause, slowestSeconds.getThenReset(),
+    log("during \"%s\": backups %d MB, free %d MB%s", current,
         Cluster.diskBytes(Cluster.BACKUPS) / 1_000_000, Cluster.DATA.toFile().getUsableSpace() / 1_000_000, lines);
   }
 
+  /** Returns a node's use of resources and the progress of its recovery, and appends all its metrics to a file. */
   private static String describe(Node node) throws Exception {
     long disk = Cluster.diskBytes(node.directory);
     try {
+      Node.Metrics metrics = node.metrics();
+      Files.writeString(Cluster.WORK.resolve(node.name + ".metrics"),
+          String.format(Locale.ROOT, "# After %.0f s%n%s", now(), metrics.text()), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
       long live = node.liveBytes();
       return String.format(Locale.ROOT,
-          "disk %d MB, live %d MB (%.2f times), journal %d MB; resident %d MB, old generation %d MB; CPU %.0f s; backup age %d s",
+          "disk %d MB, live %d MB (%.2f times), journal %d MB; resident %d MB, old generation %d MB; CPU %.0f s; backup age %d s%n"
+              + "              %d ranges, %d catching up, %d keys repaired; %d arriving, %d MB left at up to %d MB/s; %d hints; %d queued; %s",
           disk / 1_000_000, live / 1_000_000, 1.0 * disk / live, Cluster.diskBytes(node.directory.resolve("journal")) / 1_000_000,
-          node.residentBytes() / 1_000_000, node.oldGenerationBytes() / 1_000_000, node.cpuSeconds(),
-          node.metric("aitta_backup_age_seconds"));
+          node.residentBytes() / 1_000_000, metrics.oldGenerationBytes() / 1_000_000, node.cpuSeconds(),
+          metrics.sum("aitta_backup_age_seconds"), metrics.sum("aitta_ring_ranges_owned"),
+          metrics.sum("aitta_replica_ranges_catching_up"), metrics.sum("aitta_antientropy_keys_repaired_total"),
+          metrics.sum("aitta_handoff_ranges"), metrics.sum("aitta_handoff_bytes_left") / 1_000_000,
+          metrics.sum("aitta_handoff_pace_bytes") / 1_000_000, metrics.sum("aitta_hint_held"), metrics.sum("aitta_admission_queued"),
+          metrics.statesAndAlerts());
     } catch (IOException | RuntimeException e) {
-      return "disk " + disk / 1_000_000 + " MB; " + (node.isRunning() ? "not responding" : "down");
+      return "disk " + disk / 1_000_000 + " MB; " + (node.isRunning() ? "not responding: " + e.toString().strip() : "down");
     }
   }
 }
