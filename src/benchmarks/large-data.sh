@@ -22,7 +22,8 @@
 # These environment variables change a case. Variables that begin with AITTA_ reach the nodes.
 #
 #   VALUE_BYTES       the size of the values, except in the soak
-#   WAIT_SECONDS      how long to wait for the result (default 300; in the soak, how long it may overrun)
+#   WAIT_SECONDS      how long to wait for the result (default 300; in the soak, how long it may overrun. On two cores, the
+#                     greedy tenant makes the operations take longer than an hour, so allow 7200 at the scale 1.)
 #   STRONG            if set, refill, delete and expiry use a strong bucket
 #   BATCHES           if set, refill loads its keys in batches, which is faster than one request per key
 #   LINK_MBITS        the speed of the link to the third node while it recovers
@@ -35,5 +36,5 @@
 # target/large-data/CASE, as do their metrics from the soak, and their data is deleted.
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-[ $# = 3 ] || [ $# = 4 ] || { sed -n '2,35s/^# \?//p' "$0" >&2; exit 2; }
+[ $# = 3 ] || [ $# = 4 ] || { sed -n '2,36s/^# \?//p' "$0" >&2; exit 2; }
 exec "$here/launch.sh" LargeData "$2" "$@"

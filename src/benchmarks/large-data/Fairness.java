@@ -204,7 +204,7 @@ final class Fairness {
     }
   }
 
-  private static double generatorCpuSeconds() {
+  static double generatorCpuSeconds() {
     return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1e9;
   }
 

@@ -182,12 +182,15 @@ final class Soak {
     for (Node node : cluster.nodes) {
       enter("restart " + node.name);
       node.stop();
-      startAndAwaitRecovery(List.of(node));
+      start(List.of(node));
+      awaitRecovery();
     }
 
     steadyUntil(0.15);
     crash(List.of(cluster.first()));
+    awaitRecovery();
     crash(cluster.nodes);
+    awaitRecovery();
 
     steadyUntil(0.2);
     restoreFromSnapshot(cluster.first());
@@ -195,7 +198,8 @@ final class Soak {
     steadyUntil(0.3);
     enter("replace disk");
     cluster.third().loseDisk();
-    startAndAwaitRecovery(List.of(cluster.third()));
+    start(List.of(cluster.third()));
+    awaitRecovery();
 
     steadyUntil(0.4);
     enter("join");
@@ -213,7 +217,8 @@ final class Soak {
     enter("leave");
     cluster.retire(cluster.nodes.get(1), secondsLeft());
 
-    steadyUntil(1);
+    // Even if the operations have overrun, the table needs a period without any.
+    steadyUntil(Math.max(1, (now() - loadedAt) / seconds + 0.1));
     await("a recent backup on every node", () -> isBackedUpWithin(ttlSeconds));
   }
 
@@ -233,7 +238,8 @@ final class Soak {
     List<Integer> quietKeys = quiet.watchWrites(copiedAt, startedAt);
     // The greedy tenant soon overwrites its keys, so they are checked only at the end.
     greedy.watchWrites(copiedAt, startedAt);
-    startAndAwaitRecovery(List.of(node));
+    start(List.of(node));
+    awaitRecovery();
     log("%s has caught up", node.name);
     quiet.checkReplicasOf(node, startedAt, quietKeys, Math.min(REPAIR_SECONDS, secondsLeft()));
   }
@@ -243,17 +249,20 @@ final class Soak {
     enter("kill " + String.join(",", nodes.stream().map(node -> node.name).toList()));
     nodes.forEach(Node::kill);
     Thread.sleep((long) (1000 * seconds / 120));
-    startAndAwaitRecovery(nodes);
+    start(nodes);
   }
 
-  /** Does not wait for the hints, because an overloaded cluster keeps creating new ones. */
-  private void startAndAwaitRecovery(List<Node> nodes) throws Exception {
+  private void start(List<Node> nodes) throws Exception {
     for (Node node : nodes) {
       node.start();
     }
     for (Node node : nodes) {
       await(node.name + " to serve", () -> Http.get(node.url + "/health/serving").status() == 200);
     }
+  }
+
+  /** Does not wait for the hints, because an overloaded cluster keeps creating new ones. */
+  private void awaitRecovery() throws Exception {
     await("the cluster to recover", cluster::hasRecovered);
   }
 
@@ -342,8 +351,9 @@ final class Soak {
     for (Node node : cluster.nodes) {
       lines.append("\n          ").append(node.name).append(": ").append(describe(node));
     }
-    log("during \"%s\": backups %d MB, free %d MB%s", current,
-        Cluster.diskBytes(Cluster.BACKUPS) / 1_000_000, Cluster.DATA.toFile().getUsableSpace() / 1_000_000, lines);
+    log("during \"%s\": backups %d MB, free %d MB; the tenants' CPU %.0f s%s", current,
+        Cluster.diskBytes(Cluster.BACKUPS) / 1_000_000, Cluster.DATA.toFile().getUsableSpace() / 1_000_000,
+        Fairness.generatorCpuSeconds(), lines);
   }
 
   /** Returns a node's use of resources and the progress of its recovery, and appends all its metrics to a file. */

@@ -236,7 +236,7 @@ final class SoakTenant {
    */
   void checkReplicasOf(Node node, long startMillis, List<Integer> keys, double seconds) throws Exception {
     LongAdder found = new LongAdder();
-    checkEach("its replica on " + node.name, keys, seconds, key -> {
+    checkEach(node.name, keys, seconds, key -> {
       if (lastWrites.get(key).began >= startMillis) {
         return true;
       }
@@ -256,12 +256,12 @@ final class SoakTenant {
       }
       return false;
     });
-    Soak.log("%s: %s holds %d of the writes that its copy lacked; the other keys have been written again", name, node.name, found.sum());
+    Soak.log("%s: %s has regained %d writes; keys that were written again were skipped", name, node.name, found.sum());
   }
 
   /** Checks that all three owners of each watched key hold its last write, and the same values. */
   void checkOwners(double seconds) throws Exception {
-    checkEach("all its owners", watched, seconds, key -> {
+    checkEach("all owners", watched, seconds, key -> {
       List<String> owners = owners(key);
       return owners.size() == 3
           && owners.stream().allMatch(owner -> holds(owner, key, lastWrites.get(key)))
@@ -284,7 +284,7 @@ final class SoakTenant {
         }
       });
       if (reported.getAndSet(failing.size()) != failing.size()) {
-        Soak.log("%s: for %d of %d keys, the last write is not yet on %s", name, failing.size(), keys.size(), where);
+        Soak.log("%s: %d of %d keys are up to date on %s", name, keys.size() - failing.size(), keys.size(), where);
       }
       return failing.isEmpty();
     });
