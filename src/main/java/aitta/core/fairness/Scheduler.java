@@ -109,8 +109,8 @@ public final class Scheduler<R> {
       return request;
     }
 
-    public Tenant tenant() {
-      return share.tenant;
+    public Party party() {
+      return share.party;
     }
 
     public long enqueuedNanos() {
@@ -123,9 +123,9 @@ public final class Scheduler<R> {
     }
   }
 
-  /** What is known about one tenant. */
+  /** What is known about one party. */
   private static final class Share<R> {
-    final Tenant tenant;
+    final Party party;
     final TreeSet<Ticket<R>> queue =
         new TreeSet<>(
             Comparator.<Ticket<R>>comparingLong(ticket -> ticket.rank)
@@ -138,8 +138,8 @@ public final class Scheduler<R> {
     boolean isImpatient;
     long impatientUntil;
 
-    Share(Tenant tenant) {
-      this.tenant = tenant;
+    Share(Party party) {
+      this.party = party;
     }
 
     double use() {
@@ -152,7 +152,7 @@ public final class Scheduler<R> {
   }
 
   private final int maxRequests;
-  private final Map<Tenant, Share<R>> shares = new HashMap<>();
+  private final Map<Party, Share<R>> shares = new HashMap<>();
   private final Set<Share<R>> waiting = new LinkedHashSet<>();
   private double limit = MIN_SEATS;
   private long seats;
@@ -181,7 +181,7 @@ public final class Scheduler<R> {
   }
 
   /**
-   * Adds a request to the queue of its tenant. The caller's connections must bound their number.
+   * Adds a request to the queue of its party. The caller's connections must bound their number.
    *
    * @param bytes the size of the request, as far as it is known
    * @param continued an earlier ticket of the same work, whose position in the queue this one
@@ -189,12 +189,12 @@ public final class Scheduler<R> {
    */
   public Ticket<R> enqueue(
       R request,
-      Tenant tenant,
+      Party party,
       long bytes,
       @Nullable Ticket<R> continued,
       long nowNanos,
       long latestStartNanos) {
-    Share<R> share = shares.computeIfAbsent(tenant, Share::new);
+    Share<R> share = shares.computeIfAbsent(party, Share::new);
     long number = tickets++;
     long rank = continued == null ? number : continued.rank;
     Ticket<R> ticket =
@@ -334,9 +334,9 @@ public final class Scheduler<R> {
     return shares.isEmpty();
   }
 
-  /** Returns whether a tenant has queued requests. */
-  public boolean isWaiting(Tenant tenant) {
-    return waiting.contains(shares.get(tenant));
+  /** Returns whether a party has queued requests. */
+  public boolean isWaiting(Party party) {
+    return waiting.contains(shares.get(party));
   }
 
   /** Returns the current limit on seats. */

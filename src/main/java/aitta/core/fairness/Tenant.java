@@ -4,26 +4,12 @@ package aitta.core.fairness;
  * The party among which a node shares its resources (guarantee 17): the name of a token, or the
  * address of a client if there are no tokens.
  */
-public record Tenant(String name) {
+public record Tenant(String name) implements Party {
   /** All clients that have sent no valid token although they need one. No token has this name. */
   public static final Tenant UNAUTHENTICATED = new Tenant("(unauthenticated)");
 
   /** The work that a node does for itself or for its peers. No token has this name. */
   public static final Tenant SYSTEM = new Tenant("(system)");
-
-  private static final String WITHOUT_DATA = " (without data)";
-
-  /**
-   * Returns the party for this tenant's requests that touch no data, such as health checks. They
-   * must not wait behind its other requests.
-   */
-  public Tenant withoutData() {
-    return new Tenant(name + WITHOUT_DATA);
-  }
-
-  public boolean isWithoutData() {
-    return name.endsWith(WITHOUT_DATA);
-  }
 
   @Override
   public String toString() {

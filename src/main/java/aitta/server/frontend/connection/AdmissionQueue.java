@@ -1,5 +1,6 @@
 package aitta.server.frontend.connection;
 
+import aitta.core.fairness.Party;
 import aitta.core.fairness.Scheduler;
 import aitta.core.fairness.Tenant;
 import aitta.server.support.metrics.AdmissionRefusal;
@@ -69,7 +70,7 @@ public final class AdmissionQueue {
       ticket =
           scheduler.enqueue(
               this,
-              entry.tenant(),
+              entry.party(),
               entry.bytes(),
               entry.continued(),
               now,
@@ -104,7 +105,7 @@ public final class AdmissionQueue {
      */
     public Slot resume(long waitedNanos, long bodyBytes) {
       long age = Math.min(ageNanos(), unseenNanos() + waitedNanos);
-      return enter(new Entry(ticket.tenant(), bodyBytes, ticket, age, timeoutNanos, isAbandoned));
+      return enter(new Entry(ticket.party(), bodyBytes, ticket, age, timeoutNanos, isAbandoned));
     }
 
     /**
@@ -114,12 +115,12 @@ public final class AdmissionQueue {
      * @param timeout the time from now in which the part must be complete
      */
     public Slot forPart(long bytes, Duration timeout) {
-      return enter(new Entry(ticket.tenant(), bytes, ticket, 0, timeout.toNanos(), isAbandoned));
+      return enter(new Entry(ticket.party(), bytes, ticket, 0, timeout.toNanos(), isAbandoned));
     }
 
     /** Acts like {@link #forPart}, but queues the part last, because a stream may never end. */
     public Slot forPage(long bytes, Duration timeout) {
-      return enter(new Entry(ticket.tenant(), bytes, null, 0, timeout.toNanos(), isAbandoned));
+      return enter(new Entry(ticket.party(), bytes, null, 0, timeout.toNanos(), isAbandoned));
     }
 
     /** Records work that was not known on entry, such as the size of the response. */
@@ -152,8 +153,8 @@ public final class AdmissionQueue {
         return false;
       }
       release();
-      if (!ticket.tenant().isWithoutData()) {
-        setup.onRefusal().accept(ticket.tenant(), cause);
+      if (ticket.party() instanceof Tenant tenant) {
+        setup.onRefusal().accept(tenant, cause);
       }
       return true;
     }
@@ -194,7 +195,7 @@ public final class AdmissionQueue {
   }
 
   private record Entry(
-      Tenant tenant,
+      Party party,
       long bytes,
       Scheduler.@Nullable Ticket<Slot> continued,
       long ageNanos,
@@ -260,7 +261,7 @@ public final class AdmissionQueue {
    * @return null if the request needs no slot, because the node is not saturated
    */
   public @Nullable Slot enterWithoutData(Tenant tenant) {
-    Tenant own = tenant.withoutData();
+    Party own = new Party.WithoutData(tenant);
     synchronized (this) {
       if (!setup.isSaturated().getAsBoolean() && !scheduler.isWaiting(own)) {
         return null;
