@@ -47,12 +47,10 @@ public final class RedisTraffic {
     void droppedWrite();
 
     /** Records a failure that the store does not classify. */
-    default void failed(FailureCause cause) {}
+    void failed(FailureCause cause);
 
     /** Returns the counters of the token names. */
-    default TokenUsage tokenUsage() {
-      return TokenUsage.NONE;
-    }
+    TokenUsage tokenUsage();
   }
 
   /** The right of one client to stay subscribed or blocked. */

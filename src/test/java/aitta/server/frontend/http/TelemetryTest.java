@@ -7,6 +7,7 @@ import aitta.server.cluster.request.RequestTrace;
 import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.support.metrics.FailureCause;
+import aitta.server.support.metrics.TokenUsage;
 import aitta.server.support.security.Principal;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -177,6 +178,11 @@ class TelemetryTest {
               public void answered(RequestKind kind, int status, long nanos) {
                 assertThat(nanos).isPositive();
                 counted.add(kind + " " + status);
+              }
+
+              @Override
+              public TokenUsage tokenUsage() {
+                return TokenUsage.NONE;
               }
 
               @Override

@@ -12,6 +12,7 @@ import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.support.config.Settings;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.metrics.FailureCause;
+import aitta.server.support.metrics.TokenUsage;
 import aitta.server.support.security.Protection;
 import aitta.testing.TestLimits;
 import java.io.IOException;
@@ -124,6 +125,11 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
               @Override
               public void droppedWrite() {
                 droppedWrites.incrementAndGet();
+              }
+
+              @Override
+              public TokenUsage tokenUsage() {
+                return TokenUsage.NONE;
               }
 
               @Override

@@ -19,6 +19,14 @@ public interface Telemetry {
         public void droppedWrite() {}
 
         @Override
+        public void failed(FailureCause cause) {}
+
+        @Override
+        public TokenUsage tokenUsage() {
+          return TokenUsage.NONE;
+        }
+
+        @Override
         public CompletionStage<String> text(Principal client) {
           return CompletableFuture.completedStage("");
         }
@@ -41,7 +49,7 @@ public interface Telemetry {
   void droppedWrite();
 
   /** Records a failure that the store does not classify. */
-  default void failed(FailureCause cause) {}
+  void failed(FailureCause cause);
 
   /**
    * Renders the metrics that a client may see in the Prometheus text format, version 0.0.4.
@@ -50,9 +58,7 @@ public interface Telemetry {
   CompletionStage<String> text(Principal client);
 
   /** Returns the counters of the token names. */
-  default TokenUsage tokenUsage() {
-    return TokenUsage.NONE;
-  }
+  TokenUsage tokenUsage();
 
   /** Returns the latency at or above which a request is logged with its trace. */
   Duration slowRequest();
