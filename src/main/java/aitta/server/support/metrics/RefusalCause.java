@@ -1,6 +1,7 @@
 package aitta.server.support.metrics;
 
 import aitta.api.Problem;
+import aitta.api.ProblemType;
 import org.jspecify.annotations.Nullable;
 
 /** Why a request was not carried out. The names are label values of a metric. */
@@ -17,7 +18,7 @@ public enum RefusalCause {
    * are regular results.
    */
   public static @Nullable RefusalCause of(Problem problem) {
-    if ("/problems/quota-exceeded".equals(problem.type())) {
+    if (ProblemType.QUOTA_EXCEEDED.uri().equals(problem.type())) {
       return QUOTA;
     }
     return switch (problem.status()) {
