@@ -6,7 +6,7 @@ import aitta.core.request.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredList;
 import aitta.core.strong.row.Transaction;
-import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequests;
 import aitta.simulation.check.Check;
 import aitta.simulation.check.RaftRows;
 import aitta.simulation.cluster.SimulatedCluster;
@@ -199,8 +199,7 @@ public final class JobClients {
                 words ->
                     words.stream().map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList())
             .toList();
-    byte[] commands =
-        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), all, false).encode();
+    byte[] commands = CommandRequests.of(false, all).encode();
     return new Request.RunCommands(list, commands, false, TIMEOUT, waiter);
   }
 

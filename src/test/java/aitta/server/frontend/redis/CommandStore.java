@@ -11,6 +11,7 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Notice;
 import aitta.core.strong.row.RangePages;
 import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequests;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.strong.execution.Meters;
@@ -169,8 +170,7 @@ public final class CommandStore {
   Outcome run(String... words) {
     List<byte[]> command =
         Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList();
-    CommandRequest commands =
-        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false);
+    CommandRequest commands = CommandRequests.of(false, List.of(command));
     Key key = Key.of("redis-0", "any");
     return done(new Request.RunCommands(key, commands.encode(), false, Duration.ofSeconds(1)));
   }

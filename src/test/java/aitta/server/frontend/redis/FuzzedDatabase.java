@@ -7,7 +7,7 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.fuzz.FuzzTest;
-import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequests;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.strong.execution.Meters;
@@ -29,9 +29,7 @@ public final class FuzzedDatabase {
   }
 
   String run(List<byte[]> command) {
-    byte[] commands =
-        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false)
-            .encode();
+    byte[] commands = CommandRequests.of(false, List.of(command)).encode();
     Request.RunCommands request =
         new Request.RunCommands(Key.of("redis-0", "any"), commands, false, Duration.ofSeconds(1));
     Outcome outcome =

@@ -10,7 +10,7 @@ import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Transaction;
-import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequests;
 import aitta.server.frontend.redis.command.DataCommand;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
@@ -84,8 +84,7 @@ class MeteredCommandsTest {
         commands.stream()
             .map(words -> words.stream().map(word -> word.getBytes(ISO_8859_1)).toList())
             .toList();
-    byte[] encoded =
-        new CommandRequest(2, 0, MIB, 1L << 30, all.size() > 1, List.of(), all, false).encode();
+    byte[] encoded = CommandRequests.of(MIB, all.size() > 1, all).encode();
     return new Request.RunCommands(Key.of("redis-0", "any"), encoded, false, Duration.ZERO);
   }
 

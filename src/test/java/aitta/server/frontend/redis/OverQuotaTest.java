@@ -7,7 +7,7 @@ import aitta.core.quota.Charges;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.strong.DecidedRows;
-import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequests;
 import aitta.server.frontend.redis.command.OverQuota;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
@@ -44,8 +44,7 @@ class OverQuotaTest {
   }
 
   private String send(List<List<byte[]>> all) {
-    byte[] plain =
-        new CommandRequest(2, 0, 1 << 20, 1L << 30, all.size() > 1, List.of(), all, false).encode();
+    byte[] plain = CommandRequests.of(all.size() > 1, all).encode();
     Request.RunCommands request =
         new Request.RunCommands(
             Key.of("redis-0", "any"),

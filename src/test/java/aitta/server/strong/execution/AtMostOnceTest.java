@@ -14,6 +14,7 @@ import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.RerunError;
 import aitta.core.strong.row.Transaction;
 import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequests;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.script.LuaScripts;
@@ -52,8 +53,7 @@ class AtMostOnceTest {
                         .map(word -> word.getBytes(StandardCharsets.US_ASCII))
                         .toList())
             .toList();
-    CommandRequest request =
-        new CommandRequest(2, 0, 16 << 20, 1L << 30, false, List.of(), commands, false);
+    CommandRequest request = CommandRequests.of(16 << 20, false, commands);
     return new Request.RunCommands(
         Key.of("redis-0", "any"), request.encode(), false, Duration.ofSeconds(9));
   }

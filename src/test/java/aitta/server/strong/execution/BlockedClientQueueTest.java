@@ -11,7 +11,7 @@ import aitta.core.strong.DecidedRows;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
-import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequests;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.table.TableId;
@@ -64,9 +64,7 @@ class BlockedClientQueueTest {
   private static Request.RunCommands command(Request.Waiter waiter, String... words) {
     List<byte[]> command =
         Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList();
-    byte[] commands =
-        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false)
-            .encode();
+    byte[] commands = CommandRequests.of(false, List.of(command)).encode();
     Key key = Key.of("redis-0", "jobs");
     return new Request.RunCommands(key, commands, false, Duration.ofSeconds(9), waiter);
   }

@@ -11,7 +11,7 @@ import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestSystem;
-import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequests;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.execution.LeaderRequest;
 import aitta.server.support.memory.Permit;
@@ -257,8 +257,7 @@ class LongRequestTest {
     for (int i = 0; i < 10_000; i++) {
       commands.add(Stream.of("HINCRBY", "t" + i, "S", "1").map(Key::utf8).toList());
     }
-    byte[] all =
-        new CommandRequest(2, 0, 1 << 20, 1L << 30, true, List.of(), commands, false).encode();
+    byte[] all = CommandRequests.of(true, commands).encode();
     Request transaction =
         new Request.RunCommands(Key.of("redis-0", "any"), all, false, TestLimits.REQUEST);
     assertThat(text(replica.run(transaction))).startsWith("*10000\r\n:1\r\n");

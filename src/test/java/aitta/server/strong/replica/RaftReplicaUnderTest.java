@@ -24,6 +24,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequests;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.table.RowScan;
@@ -337,8 +338,7 @@ public final class RaftReplicaUnderTest {
   public static Request.RunCommands command(String... words) {
     List<byte[]> command =
         Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.UTF_8)).toList();
-    CommandRequest commands =
-        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false);
+    CommandRequest commands = CommandRequests.of(false, List.of(command));
     return new Request.RunCommands(
         Key.of("redis-0", "any"), commands.encode(), false, TestLimits.REQUEST);
   }

@@ -46,30 +46,6 @@ public record CommandRequest(
    */
   public record Watched(byte[] key, long change) {}
 
-  /** Creates a request of a cluster administrator, without a reservation. */
-  public CommandRequest(
-      int protocol,
-      long ttlMillis,
-      int maxValueBytes,
-      long maxBytes,
-      boolean isTransaction,
-      List<Watched> watched,
-      List<List<byte[]>> commands,
-      boolean emitsMissAndNewEvents) {
-    this(
-        protocol,
-        ttlMillis,
-        maxValueBytes,
-        maxBytes,
-        isTransaction,
-        watched,
-        commands,
-        emitsMissAndNewEvents,
-        0,
-        "",
-        null);
-  }
-
   /** Returns a copy with the given reservation for the reply. */
   public CommandRequest reserving(long bytes) {
     return new CommandRequest(
