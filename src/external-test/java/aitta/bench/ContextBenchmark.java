@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ContextTokens;
 import aitta.core.version.ContextTokens.InvalidContextException;
+import aitta.testing.TestLimits;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -33,7 +34,8 @@ public class ContextBenchmark {
   @Param({"1", "3", "20"})
   public int writers;
 
-  private final ContextTokens tokens = new ContextTokens(List.of(new byte[32]));
+  private final ContextTokens tokens =
+      new ContextTokens(List.of(new byte[32]), TestLimits.CONTEXT_CHARACTERS);
   private final Key key = Key.of("bucket", "some-key-of-usual-length");
   private ClientContext seen;
   private String token;

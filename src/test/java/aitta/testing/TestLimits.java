@@ -49,5 +49,8 @@ public final class TestLimits {
       """
           .formatted(REQUEST.toSeconds() - 1, WAIT.toSeconds());
 
+  /** The maximum length of a causal context token, in characters. */
+  public static final int CONTEXT_CHARACTERS = 8192;
+
   private TestLimits() {}
 }

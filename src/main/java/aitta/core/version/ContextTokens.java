@@ -17,8 +17,6 @@ import javax.crypto.Mac;
  * forged, or issued for another key. This class is thread-safe.
  */
 public final class ContextTokens {
-  /** The default maximum length of a token, in characters. */
-  public static final int DEFAULT_MAX_CHARACTERS = 8192;
 
   private static final int FORMAT = 3;
 
@@ -26,18 +24,10 @@ public final class ContextTokens {
   private final List<KeyedChecksum> secrets; // The first secret signs; all of them verify.
 
   /**
-   * Creates a token codec with the default length limit.
+   * Creates a token codec with a length limit.
    *
    * @param secrets the secrets, at least 16 bytes each. The first one signs tokens. The others
    *     belong to clusters whose data was restored into this one, and only verify tokens
-   */
-  public ContextTokens(List<byte[]> secrets) {
-    this(secrets, DEFAULT_MAX_CHARACTERS);
-  }
-
-  /**
-   * Creates a token codec with a custom length limit.
-   *
    * @param maxCharacters the maximum length that {@link #decode} accepts; it does not limit {@link
    *     #encode}
    */

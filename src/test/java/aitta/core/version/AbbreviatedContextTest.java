@@ -11,6 +11,7 @@ import aitta.core.request.Request.Supersedes;
 import aitta.core.version.ContextTokens.InvalidContextException;
 import aitta.server.eventual.replica.ReplicaWriter;
 import aitta.server.eventual.replica.SiblingLimits;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +31,8 @@ class AbbreviatedContextTest {
   /** The maximum token length that the HTTP API documents. */
   private static final int MAX_TOKEN_LENGTH = 760;
 
-  private final ContextTokens tokens = new ContextTokens(List.of(new byte[16]));
+  private final ContextTokens tokens =
+      new ContextTokens(List.of(new byte[16]), TestLimits.CONTEXT_CHARACTERS);
 
   /**
    * Returns the state of a key that {@code writers} different writers have each overwritten once.

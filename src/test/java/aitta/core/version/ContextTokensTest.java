@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.version.ContextTokens.InvalidContextException;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -29,7 +30,8 @@ class ContextTokensTest {
   private static final byte[] OLDER =
       "an older secret, of another size".getBytes(StandardCharsets.US_ASCII);
   private static final Key KEY = Key.of("bucket", "key");
-  private final ContextTokens tokens = new ContextTokens(List.of(SECRET));
+  private final ContextTokens tokens =
+      new ContextTokens(List.of(SECRET), TestLimits.CONTEXT_CHARACTERS);
 
   @Test
   void tokensAreDecodedToTheirContext() throws InvalidContextException {
@@ -102,8 +104,8 @@ class ContextTokensTest {
   @Test
   void tokenIsAcceptedOnlyIfSignedWithAConfiguredSecret() throws InvalidContextException {
     ClientContext seen = VersionSamples.sets().get("siblings").seen();
-    ContextTokens before = new ContextTokens(List.of(OLDER));
-    ContextTokens after = new ContextTokens(List.of(SECRET, OLDER));
+    ContextTokens before = new ContextTokens(List.of(OLDER), TestLimits.CONTEXT_CHARACTERS);
+    ContextTokens after = new ContextTokens(List.of(SECRET, OLDER), TestLimits.CONTEXT_CHARACTERS);
     refuses(KEY, before.encode(KEY, seen));
     assertThat(after.decode(KEY, before.encode(KEY, seen))).isEqualTo(seen);
     assertThat(after.decode(KEY, tokens.encode(KEY, seen))).isEqualTo(seen);
@@ -114,9 +116,11 @@ class ContextTokensTest {
 
   @Test
   void missingOrShortSecretsAreRefused() {
-    assertThatIllegalArgumentException().isThrownBy(() -> new ContextTokens(List.of()));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new ContextTokens(List.of(SECRET, new byte[15])));
+        .isThrownBy(() -> new ContextTokens(List.of(), TestLimits.CONTEXT_CHARACTERS));
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> new ContextTokens(List.of(SECRET, new byte[15]), TestLimits.CONTEXT_CHARACTERS));
   }
 
   @Test
@@ -131,8 +135,8 @@ class ContextTokensTest {
       refuses(KEY, text.toString());
     }
     refuses(KEY, "none");
-    refuses(KEY, "A".repeat(ContextTokens.DEFAULT_MAX_CHARACTERS));
-    refuses(KEY, "A".repeat(ContextTokens.DEFAULT_MAX_CHARACTERS + 1));
+    refuses(KEY, "A".repeat(TestLimits.CONTEXT_CHARACTERS));
+    refuses(KEY, "A".repeat(TestLimits.CONTEXT_CHARACTERS + 1));
     refuses(KEY, "A".repeat(10_000_000));
   }
 
@@ -140,7 +144,7 @@ class ContextTokensTest {
   void acceptsTokensOnlyUpToTheLengthLimit() throws InvalidContextException {
     Context context = Context.EMPTY;
     String token = "";
-    for (long writer = 1; token.length() <= ContextTokens.DEFAULT_MAX_CHARACTERS - 16; writer++) {
+    for (long writer = 1; token.length() <= TestLimits.CONTEXT_CHARACTERS - 16; writer++) {
       context = context.join(Context.upTo(writer << 32, 1));
       token = tokens.encode(KEY, new ClientContext(context, 1));
     }

@@ -6,6 +6,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.version.ContextTokens.InvalidContextException;
+import aitta.testing.TestLimits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -26,7 +27,9 @@ class StoredFormatsTest {
   private static final Key KEY = Key.of("bucket", "key");
   private final Map<String, String> file = read("format-3.txt");
   private final ContextTokens tokens =
-      new ContextTokens(List.of("0123456789abcdef".getBytes(StandardCharsets.US_ASCII)));
+      new ContextTokens(
+          List.of("0123456789abcdef".getBytes(StandardCharsets.US_ASCII)),
+          TestLimits.CONTEXT_CHARACTERS);
 
   @Test
   void siblingsDigestsAndContextTokensDecodeFromTheGoldenFile() throws InvalidContextException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.version.ContextTokens.InvalidContextException;
+import aitta.testing.TestLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Test;
  */
 class WriteResponseContextTest {
   private static final Key KEY = Key.of("b", "k");
-  private final ContextTokens tokens = new ContextTokens(List.of(new byte[16]));
+  private final ContextTokens tokens =
+      new ContextTokens(List.of(new byte[16]), TestLimits.CONTEXT_CHARACTERS);
   private final SingleKeyCoordinator a = new SingleKeyCoordinator(0xa0000);
   private final SingleKeyCoordinator b = new SingleKeyCoordinator(0xb0000);
 

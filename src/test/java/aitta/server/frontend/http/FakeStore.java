@@ -36,6 +36,7 @@ import aitta.server.store.admin.Administration;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
 import aitta.server.support.security.Principal;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -96,7 +97,8 @@ public final class FakeStore implements Store {
   public volatile String pausedReason;
   public volatile RuntimeException changesFail;
   volatile RuntimeException propertiesFail;
-  private final ContextTokens tokens = new ContextTokens(List.of(SECRET));
+  private final ContextTokens tokens =
+      new ContextTokens(List.of(SECRET), TestLimits.CONTEXT_CHARACTERS);
   private DecidedRows strongRows = new DecidedRows();
   private long counter;
   private long lastTime;

@@ -1,6 +1,5 @@
 package aitta.server.frontend.http;
 
-import aitta.core.version.ContextTokens;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.TestAdmission;
 import aitta.server.frontend.http.request.Telemetry;
@@ -229,7 +228,7 @@ public final class TestHttpServer
           maxConnections,
           NEVER.multipliedBy(2),
           8192,
-          ContextTokens.DEFAULT_MAX_CHARACTERS,
+          TestLimits.CONTEXT_CHARACTERS,
           NEVER,
           new ServerNames(Set.of("edge", "aitta-0.aitta.svc.local"), Set.of("aitta.example")),
           allowedOrigins,
