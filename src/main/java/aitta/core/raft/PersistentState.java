@@ -12,10 +12,6 @@ import java.util.Map;
  */
 public record PersistentState(
     HardState state, LogOutline log, long applied, Map<NodeId, Promise> promises) {
-  /** Returns the persistent state of a replica with an empty log. */
-  public static PersistentState of(HardState state) {
-    return new PersistentState(state, LogOutline.after(Position.START), 0, Map.of());
-  }
 
   /** Returns a copy that is marked as possibly stale. */
   public PersistentState lost(HardState.Loss how) {

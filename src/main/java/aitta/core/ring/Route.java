@@ -26,12 +26,6 @@ public record Route(
     List<NodeId> fallbacks,
     Set<NodeId> remote) {
 
-  /** Creates a route on which all nodes are local. */
-  public Route(
-      int range, List<NodeId> owners, int epoch, Set<NodeId> reachable, List<NodeId> fallbacks) {
-    this(range, owners, epoch, reachable, fallbacks, Set.of());
-  }
-
   /**
    * Computes the route that node {@code self} uses for a range.
    *

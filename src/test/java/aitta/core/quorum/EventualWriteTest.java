@@ -55,7 +55,8 @@ class EventualWriteTest {
 
   private static Route route(int epoch, String... owners) {
     List<NodeId> fallbacks = List.of(owners).contains("d") ? List.of() : nodes("d");
-    return new Route(0, nodes(owners), epoch, Set.copyOf(nodes("a", "b", "c", "d")), fallbacks);
+    return new Route(
+        0, nodes(owners), epoch, Set.copyOf(nodes("a", "b", "c", "d")), fallbacks, Set.of());
   }
 
   private static EventualWrite write(boolean strict, boolean latest) {
@@ -220,7 +221,8 @@ class EventualWriteTest {
   @Test
   void retryUsesTheNewerTimestampThatAReplicaReportedBeforeTheContextWasRead() {
     Route five =
-        new Route(0, nodes("a", "b", "c", "d", "e"), 1, Set.copyOf(nodes("b", "c")), List.of());
+        new Route(
+            0, nodes("a", "b", "c", "d", "e"), 1, Set.copyOf(nodes("b", "c")), List.of(), Set.of());
     EventualWrite delete = begin(strictDelete(true), ClientContext.NOTHING, five, true);
     delete.at(0).assigned(A1, true);
     delete.steps();
@@ -321,7 +323,8 @@ class EventualWriteTest {
 
   private static EventualWrite sentWithoutFallbackNodes() {
     Route three =
-        new Route(0, nodes("a", "b", "c"), 1, Set.copyOf(nodes("a", "b", "c")), List.of());
+        new Route(
+            0, nodes("a", "b", "c"), 1, Set.copyOf(nodes("a", "b", "c")), List.of(), Set.of());
     EventualWrite write = begin(write(false, false).request, ClientContext.NOTHING, three, true);
     send(write, A1);
     write.at(0).replied(stored("a", false));

@@ -36,12 +36,7 @@ final class Clones {
     }
     try {
       RaftProtocol clone =
-          new RaftProtocol(
-              log.self(),
-              log.members(),
-              PersistentState.of(HardState.fresh()),
-              log.stored(),
-              () -> 0);
+          new RaftProtocol(log.self(), log.members(), SavedStates.FRESH, log.stored(), () -> 0);
       for (Field field : FIELDS) {
         field.set(clone, field.get(log));
       }

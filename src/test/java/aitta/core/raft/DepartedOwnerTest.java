@@ -22,7 +22,6 @@ class DepartedOwnerTest {
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
   private static final NodeId D = new NodeId("d");
-  private static final PersistentState EMPTY = PersistentState.of(HardState.fresh());
   private static final PersistentState UP_TO_SIX =
       new PersistentState(
           HardState.fresh().epoch(1).vote(1, A),
@@ -40,7 +39,7 @@ class DepartedOwnerTest {
    */
   @Test
   void replicasWithEmptyRaftLogsElectNoLeaderAfterAFormerReplicaLeavesTheCluster() {
-    start(EMPTY);
+    start(SavedStates.FRESH);
     departed(C);
     assertThat(raft.leader()).isEmpty();
   }

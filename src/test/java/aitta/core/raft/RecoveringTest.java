@@ -151,7 +151,7 @@ class RecoveringTest {
   /** The lost disk may also have held the only record that a second owner was added. */
   @Test
   void soleOwnerThatLostItsDiskWaitsForAnOperator() {
-    PersistentState saved = PersistentState.of(HardState.fresh()).lost(Loss.SUSPECTED);
+    PersistentState saved = SavedStates.FRESH.lost(Loss.SUSPECTED);
     RaftProtocol raft =
         LoadsAll.start(A, new Members(1, List.of(A), List.of()), saved, () -> 1L << 33);
     raft.on(Fact.Signal.TICK, 0);
@@ -202,8 +202,7 @@ class RecoveringTest {
   void survivorOfAForcedRemovalWaitsForAnOperatorAndThenForEveryReachableOwner() {
     List<NodeId> seven = Stream.of("a", "b", "c", "d", "e", "f", "g").map(NodeId::new).toList();
     Members members = new Members(2, List.of(A, B, C), seven, Set.copyOf(seven.subList(3, 7)));
-    RaftProtocol raft =
-        LoadsAll.start(A, members, PersistentState.of(HardState.fresh()), () -> 1L << 33);
+    RaftProtocol raft = LoadsAll.start(A, members, SavedStates.FRESH, () -> 1L << 33);
     raft.on(Fact.Signal.TICK, 0);
     assertThat(raft.isBlockedByDataLoss()).isTrue();
     assertThat(Election.canWin(raft, Set.copyOf(seven))).isFalse();
@@ -316,7 +315,7 @@ class RecoveringTest {
 
   private static RaftProtocol wipedSoleOwnerThatAsks(NodeId... futureOwners) {
     Members members = new Members(2, List.of(A), List.of()).movingTo(List.of(futureOwners));
-    PersistentState saved = PersistentState.of(HardState.fresh()).lost(Loss.SUSPECTED);
+    PersistentState saved = SavedStates.FRESH.lost(Loss.SUSPECTED);
     RaftProtocol raft = LoadsAll.start(A, members, saved, () -> 7);
     raft.on(Fact.Signal.TICK, 0);
     raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
@@ -325,7 +324,7 @@ class RecoveringTest {
 
   private static RaftProtocol emptyAmongEmptyOwners() {
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
-    PersistentState saved = PersistentState.of(HardState.fresh()).lost(Loss.SUSPECTED);
+    PersistentState saved = SavedStates.FRESH.lost(Loss.SUSPECTED);
     RaftProtocol raft = LoadsAll.start(A, members, saved, () -> 1L << 33);
     Effects started = raft.on(Fact.Signal.TICK, 0);
     raft.on(new Fact.Persisted(started.write().number()), 0);

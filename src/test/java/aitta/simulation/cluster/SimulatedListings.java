@@ -140,7 +140,7 @@ public final class SimulatedListings {
             range ->
                 isUsed(range)
                     ? routes.of(range)
-                    : new Route(range, self, 1, Set.copyOf(self), List.of()))
+                    : new Route(range, self, 1, Set.copyOf(self), List.of(), Set.of()))
         .toList();
   }
 

@@ -59,17 +59,6 @@ public record StateSettings(
     return (int) Math.max(64, Math.min(fileDescriptors, byMemory));
   }
 
-  public StateSettings withMemtableBytes(long bytes) {
-    return new StateSettings(
-        bytes,
-        blockCacheBytes,
-        maxBackgroundJobs,
-        maxOpenFiles,
-        blobThresholdBytes,
-        reserveBytes,
-        filesPerTable);
-  }
-
   private static void atLeast(String name, long value, long least) {
     if (value < least) {
       throw new IllegalArgumentException(

@@ -7,6 +7,7 @@ import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.StorageSetup;
+import aitta.server.persistence.state.TestStateSettings;
 import aitta.server.support.clock.NodeClock;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -89,7 +90,7 @@ public final class TestSystem implements AutoCloseable {
    * flushes. This avoids compaction, which starts at four files.
    */
   public static TestSystem withLargeMemtables(Path dir) {
-    return new TestSystem(dir, null, STATE.withMemtableBytes(64 << 20));
+    return new TestSystem(dir, null, TestStateSettings.withMemtableBytes(STATE, 64 << 20));
   }
 
   /** Like {@link #real}, but the journal accepts events of several megabytes. */

@@ -27,7 +27,7 @@ class ConcurrentReadTest {
 
   @Test
   void concurrentReadersSeeWriteBatchesAtomicallyAndInOrder() throws Exception {
-    StateSettings small = StateSettings.defaults().withMemtableBytes(4 << 20);
+    StateSettings small = TestStateSettings.withMemtableBytes(StateSettings.defaults(), 4 << 20);
     try (StateStore store = StateStore.open(directory, small)) {
       store.apply(TABLE, 1, batch(1), new byte[0]);
       AtomicBoolean done = new AtomicBoolean();

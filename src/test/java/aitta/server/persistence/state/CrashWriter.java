@@ -17,7 +17,7 @@ final class CrashWriter {
   public static void main(String[] arguments) {
     RandomBatches batches = new RandomBatches(Long.parseLong(arguments[1]));
     Random random = new Random(Long.parseLong(arguments[2]));
-    StateSettings small = StateSettings.defaults().withMemtableBytes(1 << 20);
+    StateSettings small = TestStateSettings.withMemtableBytes(StateSettings.defaults(), 1 << 20);
     StateStore store = StateStore.open(Path.of(arguments[0]), small);
     store.copyHeads();
     while (true) {

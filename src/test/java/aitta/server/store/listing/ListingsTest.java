@@ -60,7 +60,8 @@ class ListingsTest {
    * @param refusals the number of initial requests whose responses report the range as missing
    */
   private ListOutcome list(NodeId owner, int refusals, Duration timeout) {
-    return list(new Route(0, List.of(owner), 1, Set.of(SELF), List.of()), refusals, timeout);
+    return list(
+        new Route(0, List.of(owner), 1, Set.of(SELF), List.of(), Set.of()), refusals, timeout);
   }
 
   private ListOutcome list(Route route, int refusals, Duration timeout) {
@@ -150,7 +151,7 @@ class ListingsTest {
         new Peers(
             SELF, clock, (from, rows, deadline, reply) -> {}, (to, any) -> true, DirectRef::of);
     ShareStatistics statistics = new ShareStatistics();
-    Route route = new Route(0, List.of(SELF), 1, Set.of(SELF), List.of());
+    Route route = new Route(0, List.of(SELF), 1, Set.of(SELF), List.of(), Set.of());
     var listings =
         kit.spawn(
             Listings.create(

@@ -68,7 +68,7 @@ class StrongListingsTest {
             DirectRef::of);
     List<Route> routes =
         IntStream.range(0, RANGES)
-            .mapToObj(range -> new Route(range, owners, 1, Set.copyOf(owners), List.of()))
+            .mapToObj(range -> new Route(range, owners, 1, Set.copyOf(owners), List.of(), Set.of()))
             .toList();
     CompletableFuture<ListOutcome> outcome = new CompletableFuture<>();
     ListRequest request = new ListRequest(show, "seats\0", "", 10, 1 << 20, false, timeout);

@@ -65,7 +65,7 @@ class BlockingCommandTrackerTest {
         new Route.Routes() {
           @Override
           public Route of(Key key) {
-            return new Route(0, List.of(LEADER, SELF), 1, reachable, List.of());
+            return new Route(0, List.of(LEADER, SELF), 1, reachable, List.of(), Set.of());
           }
 
           @Override
