@@ -4,16 +4,7 @@ package aitta.core.strong;
  * Thrown when an operation expects one type of object, such as a list, but the key holds another.
  */
 public final class WrongTypeException extends RuntimeException {
-
-  private final ObjectType kind;
-
   WrongTypeException(ObjectType kind) {
     super("the object is a " + kind.apiName(), null, false, false);
-    this.kind = kind;
-  }
-
-  /** Returns the object's actual type. */
-  public ObjectType kind() {
-    return kind;
   }
 }

@@ -16,7 +16,6 @@ import java.util.List;
  * @param newest the newest last-write-wins version that the replica has ever seen
  */
 public record Digest(Context context, List<Dot> dots, Newest newest) {
-  public static final Digest EMPTY = new Digest(Context.EMPTY, List.of(), Newest.NONE);
 
   public Digest {
     dots = List.copyOf(dots);

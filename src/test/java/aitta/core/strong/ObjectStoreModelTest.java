@@ -140,7 +140,8 @@ class ObjectStoreModelTest {
     if (now != null && now.kind() != kind) {
       assertThatThrownBy(() -> store.fields(key(name), kind))
           .isInstanceOfSatisfying(
-              WrongTypeException.class, e -> assertThat(e.kind()).isEqualTo(now.kind()));
+              WrongTypeException.class,
+              e -> assertThat(e).hasMessageEndingWith(now.kind().apiName()));
       return;
     }
     Fields fields = store.fields(key(name), kind);

@@ -10,7 +10,6 @@ import aitta.core.version.Siblings;
  *     with a small heap could otherwise never converge with a node that accepts more
  */
 public record SiblingLimits(int maxSiblings, long maxSiblingsBytes, long anyNodeBytes) {
-  public static final SiblingLimits NONE = new SiblingLimits(Integer.MAX_VALUE, Long.MAX_VALUE);
 
   /** Creates the limits for a cluster whose nodes all have the same size limit. */
   public SiblingLimits(int maxSiblings, long maxSiblingsBytes) {

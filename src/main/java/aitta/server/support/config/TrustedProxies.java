@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * a name in DNS.
  */
 public record TrustedProxies(List<Network> networks) {
-  public static final TrustedProxies NONE = new TrustedProxies(List.of());
 
   private static final String SETTING = "aitta.http.trusted-proxies";
   private static final Pattern IPV4 = Pattern.compile("(?:(?:0|[1-9]\\d{0,2})(?:\\.|$)){4}");

@@ -39,10 +39,6 @@ public final class TokenTable {
         entries.stream().map(Entry::until).min(Instant::compareTo).orElse(Instant.MAX);
   }
 
-  public int size() {
-    return (int) entries().count();
-  }
-
   /** Returns the names of the tokens. */
   public Set<String> ids() {
     return Collections.unmodifiableSet(byId.keySet());

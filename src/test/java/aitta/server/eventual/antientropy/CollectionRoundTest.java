@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.version.Digest;
+import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.antientropy.CollectionRound.Apply;
 import aitta.server.eventual.antientropy.CollectionRound.Approve;
@@ -26,7 +26,9 @@ class CollectionRoundTest {
   private static final NodeId N4 = new NodeId("n4");
   private static final List<NodeId> OWNERS = List.of(N1, N2, N3);
   private static final List<DeadKey> KEYS =
-      IntStream.range(0, 4).mapToObj(i -> new DeadKey(Key.of("b", "k" + i), Digest.EMPTY)).toList();
+      IntStream.range(0, 4)
+          .mapToObj(i -> new DeadKey(Key.of("b", "k" + i), Siblings.EMPTY.digest()))
+          .toList();
 
   private long proposals = 100;
   private final CollectionRound round =

@@ -174,7 +174,7 @@ final class SimulatedReplica {
   private PeerMessage.PeerResponse apply(long id, RangeMessage.ApplyCollection apply) {
     for (RangeMessage.DeadKey dead : apply.keys()) {
       Digest held = get(dead.key()).digest();
-      if (!held.equals(Digest.EMPTY) && !held.includes(dead.digest())) {
+      if (!held.equals(Siblings.EMPTY.digest()) && !held.includes(dead.digest())) {
         return new PeerMessage.Refused(id, Reason.OTHER_COLLECTIONS, "an old replica");
       }
     }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
@@ -108,7 +107,7 @@ class TombstoneCollectorTest {
   @Test
   void rangeWithEndlessTombstonesDoesNotStarveOtherRanges() {
     // Every round of garbage collection finds this key again.
-    first.dead = List.of(new DeadKey(KEY, Digest.EMPTY));
+    first.dead = List.of(new DeadKey(KEY, Siblings.EMPTY.digest()));
     Set<Integer> ranges = IntStream.range(0, 100).boxed().collect(Collectors.toSet());
     ranges.forEach(range -> first.be(range, RecoveryState.CAUGHT_UP));
     start("n1");

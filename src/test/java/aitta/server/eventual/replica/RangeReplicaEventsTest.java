@@ -88,7 +88,7 @@ class RangeReplicaEventsTest {
             new ReplicaSetup.Directory("directory", () -> false),
             clock,
             new SecureRandom(),
-            SiblingLimits.NONE,
+            Writes.NO_LIMITS,
             new Retention(Duration.ZERO, Optional::empty, range -> Long.MAX_VALUE),
             new ReplicaSetup.Ownership(
                 SELF,

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.EventualMessage;
@@ -111,7 +110,7 @@ class RangeReplicaTest extends ReplicaFixture {
   void readOfAnUnknownKeyReturnsNoSiblings() {
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     assertThat(get(replica.ask(new EventualMessage.Fetch(9, KEY, false))))
-        .isEqualTo(new EventualMessage.DigestReply(9, Digest.EMPTY, true));
+        .isEqualTo(new EventualMessage.DigestReply(9, Siblings.EMPTY.digest(), true));
   }
 
   @Test

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 /** Factory methods for the writes and siblings that tests of replicas and hints use. */
 public final class Writes {
   /** Sibling limits that are effectively unlimited. */
-  public static final SiblingLimits NO_LIMITS = SiblingLimits.NONE;
+  public static final SiblingLimits NO_LIMITS =
+      new SiblingLimits(Integer.MAX_VALUE, Long.MAX_VALUE);
 
   private Writes() {}
 

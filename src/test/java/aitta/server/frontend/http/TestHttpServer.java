@@ -160,7 +160,7 @@ public final class TestHttpServer
     private Duration bodyStall = NEVER;
     private TimeLimits timeLimits = TestLimits.NODE;
     private Set<String> allowedOrigins = Set.of();
-    private TrustedProxies trustedProxies = TrustedProxies.NONE;
+    private TrustedProxies trustedProxies = TrustedProxies.of(List.of());
 
     private Options() {}
 

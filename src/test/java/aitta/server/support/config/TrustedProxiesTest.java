@@ -68,7 +68,7 @@ class TrustedProxiesTest {
     InetSocketAddress client = new InetSocketAddress("1.2.3.4", 4000);
 
     assertThat(PROXIES.clientOf(client, "6.6.6.6, 10.0.0.9")).isEqualTo(client);
-    assertThat(TrustedProxies.NONE.clientOf(PROXY, "6.6.6.6")).isEqualTo(PROXY);
+    assertThat(TrustedProxies.of(List.of()).clientOf(PROXY, "6.6.6.6")).isEqualTo(PROXY);
     assertThat(TrustedProxies.of(List.of("::/0")).clientOf(PROXY, "6.6.6.6")).isEqualTo(PROXY);
   }
 

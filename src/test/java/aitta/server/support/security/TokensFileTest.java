@@ -25,7 +25,6 @@ class TokensFileTest {
                     "shop", TokenText.hash(shop), List.of(new Grant(Role.WRITER, "shop-")))
                 + "\r\n"
                 + TokensFile.line("ops", TokenText.hash(ops), List.of(new Grant(Role.ADMIN, ""))));
-    assertThat(table.size()).isEqualTo(2);
     assertThat(table.authenticate(shop))
         .isEqualTo(new Principal("shop", List.of(new Grant(Role.WRITER, "shop-"))));
     assertThat(table.authenticate(ops).id()).isEqualTo("ops");
