@@ -2,6 +2,7 @@ package aitta.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.fairness.Tenant;
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.core.request.ConsistencyLevel;
@@ -75,7 +76,9 @@ class ConsistencyCheckTest {
   void strongRequestIsRefusedForAnEventualBucketAndInTheWrongRange() {
     Request read = new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TIMEOUT);
     for (Spread assumed : Spread.values()) {
-      var request = new StrongMessage.ForwardToLeader(1, assumed.rangeOf(KEY, RANGES), read);
+      var request =
+          new StrongMessage.ForwardToLeader(
+              1, assumed.rangeOf(KEY, RANGES), read, null, Tenant.SYSTEM);
       assertThat(acceptedWith(request))
           .isEqualTo(assumed == Spread.APART ? List.of() : List.of(assumed));
     }

@@ -93,7 +93,7 @@ final class AcknowledgementBugs {
     return BugHooks.asked(
         (node, request, reply) -> {
           if (request instanceof EventualMessage.Store store) {
-            reply.tell(new EventualMessage.Stored(store.id(), 0));
+            reply.tell(new EventualMessage.Stored(store.id(), 0, true, false, 0, 0));
             return new EventualMessage.Store(0, store.key(), store.siblings(), store.epoch());
           }
           return request;
@@ -127,7 +127,7 @@ final class AcknowledgementBugs {
         (node, request, reply) -> {
           boolean refused = reply instanceof PeerMessage.Refused;
           return refused && request instanceof EventualMessage.Store
-              ? new EventualMessage.Stored(reply.id(), 0)
+              ? new EventualMessage.Stored(reply.id(), 0, true, false, 0, 0)
               : reply;
         });
   }
@@ -162,7 +162,7 @@ final class AcknowledgementBugs {
         (node, request, reply) -> {
           if (request instanceof EventualMessage.Store store
               && store.siblings().versions().stream().allMatch(Version::deleted)) {
-            reply.tell(new EventualMessage.Stored(store.id(), 0));
+            reply.tell(new EventualMessage.Stored(store.id(), 0, true, false, 0, 0));
             return null;
           }
           return request;
@@ -217,7 +217,7 @@ final class AcknowledgementBugs {
           PeerMessage.PeerRequest request,
           ActorRef<PeerMessage.PeerResponse> reply) {
         if (request instanceof EventualMessage.Store && deliveries.contains(request.id())) {
-          reply.tell(new EventualMessage.Stored(request.id(), 0));
+          reply.tell(new EventualMessage.Stored(request.id(), 0, true, false, 0, 0));
           return null;
         }
         return request;
@@ -262,7 +262,7 @@ final class AcknowledgementBugs {
           reply.tell(
               request instanceof EventualMessage.StoreHint storeHint
                   ? new EventualMessage.HintStored(storeHint.id(), storeHint.targets())
-                  : new EventualMessage.Stored(request.id(), 0));
+                  : new EventualMessage.Stored(request.id(), 0, true, false, 0, 0));
           return null;
         });
   }

@@ -139,7 +139,7 @@ final class ReplicaBugs {
     return BugHooks.asked(
         (node, request, reply) -> {
           if (request instanceof RangeMessage.StoreSiblings) {
-            reply.tell(new EventualMessage.Stored(request.id(), 0));
+            reply.tell(new EventualMessage.Stored(request.id(), 0, true, false, 0, 0));
             return null;
           }
           return request;

@@ -1,5 +1,6 @@
 package aitta.simulation.bug;
 
+import aitta.core.fairness.Tenant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.Message;
@@ -88,7 +89,8 @@ final class StrongBugs {
         (node, request, reply) ->
             request instanceof StrongMessage.ForwardToLeader ask
                     && ask.request() instanceof Request.RunCommands run
-                ? new StrongMessage.ForwardToLeader(ask.id(), ask.range(), run.at(null))
+                ? new StrongMessage.ForwardToLeader(
+                    ask.id(), ask.range(), run.at(null), null, Tenant.SYSTEM)
                 : request);
   }
 

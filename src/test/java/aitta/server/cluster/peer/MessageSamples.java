@@ -220,7 +220,7 @@ final class MessageSamples {
     all.put(
         "ask-leader-read",
         new StrongMessage.ForwardToLeader(
-            37, 17, new Request.Read(KEY, ConsistencyLevel.ONE, true, time)));
+            37, 17, new Request.Read(KEY, ConsistencyLevel.ONE, true, time), null, Tenant.SYSTEM));
     all.put(
         "ask-leader-confirmed",
         new StrongMessage.ForwardToLeader(
@@ -240,31 +240,46 @@ final class MessageSamples {
     FieldRange range = new FieldRange(FieldOrder.HIGHEST, new byte[] {7}, new byte[0], 10);
     all.put(
         "ask-leader-parts",
-        new StrongMessage.ForwardToLeader(37, 17, new Request.ReadFields(KEY, range, time)));
+        new StrongMessage.ForwardToLeader(
+            37, 17, new Request.ReadFields(KEY, range, time), null, Tenant.SYSTEM));
     all.put(
         "ask-leader-run",
         new StrongMessage.ForwardToLeader(
-            37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, true, time)));
+            37,
+            17,
+            new Request.RunCommands(KEY, new byte[] {6, 7}, true, time),
+            null,
+            Tenant.SYSTEM));
     all.put(
         "ask-leader-several",
         new StrongMessage.ForwardToLeader(
-            37, 17, new Request.Batch(List.copyOf(writes().values()), time)));
+            37, 17, new Request.Batch(List.copyOf(writes().values()), time), null, Tenant.SYSTEM));
     Request.Waiter waiter = new Request.Waiter(-5, 6, 7_000, 8, 9);
     all.put(
         "ask-leader-wait",
         new StrongMessage.ForwardToLeader(
-            37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, false, time, waiter)));
+            37,
+            17,
+            new Request.RunCommands(KEY, new byte[] {6, 7}, false, time, waiter),
+            null,
+            Tenant.SYSTEM));
     Request.DedupId place = new Request.DedupId(-5, 300, 7);
     all.put(
         "ask-leader-again",
         new StrongMessage.ForwardToLeader(
-            37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place)));
+            37,
+            17,
+            new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place),
+            null,
+            Tenant.SYSTEM));
     all.put(
         "ask-leader-repeated",
         new StrongMessage.ForwardToLeader(
             37,
             17,
-            new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place.repeated())));
+            new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place.repeated()),
+            null,
+            Tenant.SYSTEM));
     Request.Content content =
         new Request.Content(new byte[] {6, 7}, "text/plain", "gzip", 0).withTtl(time, 9_000);
     all.put(
@@ -281,15 +296,20 @@ final class MessageSamples {
                 true,
                 false,
                 time,
-                "id-1")));
+                "id-1"),
+            null,
+            Tenant.SYSTEM));
     Request.Supersedes restored = new Request.Supersedes.Restored(new Dot(-5, 7), 9);
     all.put(
         "ask-leader-restored",
-        new StrongMessage.ForwardToLeader(37, 17, write(restored, null, ConsistencyLevel.QUORUM)));
+        new StrongMessage.ForwardToLeader(
+            37, 17, write(restored, null, ConsistencyLevel.QUORUM), null, Tenant.SYSTEM));
     writes()
         .forEach(
             (name, write) ->
-                all.put("ask-leader-" + name, new StrongMessage.ForwardToLeader(37, 17, write)));
+                all.put(
+                    "ask-leader-" + name,
+                    new StrongMessage.ForwardToLeader(37, 17, write, null, Tenant.SYSTEM)));
     return all;
   }
 

@@ -3,6 +3,7 @@ package aitta.server.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.codec.FeatureLevel;
+import aitta.core.fairness.Tenant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.request.ConsistencyLevel;
@@ -106,7 +107,7 @@ class PeersTest {
     long id = full.open((from, reply) -> replies.add(reply));
     Request read =
         new Request.Read(Key.of("b", "k"), ConsistencyLevel.QUORUM, false, Duration.ofSeconds(1));
-    full.ask(B, new StrongMessage.ForwardToLeader(id, 0, read), 100);
+    full.ask(B, new StrongMessage.ForwardToLeader(id, 0, read, null, Tenant.SYSTEM), 100);
     assertThat(replies).singleElement().isInstanceOf(PeerMessage.Refused.class);
   }
 
@@ -122,7 +123,11 @@ class PeersTest {
             });
     List<PeerMessage.PeerResponse> replies = new ArrayList<>();
     long id = peers.open((from, reply) -> replies.add(reply));
-    peers.ask(B, new StrongMessage.ForwardToLeader(id, 0, MessageSamples.writeWithContent()), 100);
+    peers.ask(
+        B,
+        new StrongMessage.ForwardToLeader(
+            id, 0, MessageSamples.writeWithContent(), null, Tenant.SYSTEM),
+        100);
     peers.ask(B, forward(id), 100);
     peers.ask(B, request(id), 100);
     peers.ask(
@@ -178,7 +183,8 @@ class PeersTest {
     List<PeerMessage.PeerResponse> taken = new ArrayList<>();
     long earlier = peers.open((from, reply) -> {});
     again.open((from, reply) -> taken.add(reply));
-    again.received(new Envelope(B, 0, 0, 0, new EventualMessage.Stored(earlier, 0)));
+    again.received(
+        new Envelope(B, 0, 0, 0, new EventualMessage.Stored(earlier, 0, true, false, 0, 0)));
     assertThat(taken).isEmpty();
   }
 

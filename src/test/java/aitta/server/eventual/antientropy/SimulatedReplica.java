@@ -122,7 +122,7 @@ final class SimulatedReplica {
       }
       store.siblings().forEach(set -> join(set.key(), set.siblings()));
       store.siblings().forEach(set -> stored.add(set.key()));
-      return new EventualMessage.Stored(id, 0);
+      return new EventualMessage.Stored(id, 0, true, false, 0, 0);
     }
     if (request instanceof RangeMessage.FetchCollection fetch) {
       long round = collected.containsKey(fetch.number()) ? fetch.number() : collections;
@@ -184,7 +184,7 @@ final class SimulatedReplica {
     }
     collections = apply.number();
     collected.put(collections, apply.keys());
-    return new EventualMessage.Stored(id, 0);
+    return new EventualMessage.Stored(id, 0, true, false, 0, 0);
   }
 
   private ReplicaStatus status() {

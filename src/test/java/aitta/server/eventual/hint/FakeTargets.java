@@ -226,7 +226,7 @@ public final class FakeTargets implements PeerTransport, HintTargets {
       unanswered.add(message);
       return null;
     }
-    return new EventualMessage.Stored(id, 0);
+    return new EventualMessage.Stored(id, 0, true, false, 0, 0);
   }
 
   /** Sends all acknowledgements that have been delayed. */
@@ -237,7 +237,10 @@ public final class FakeTargets implements PeerTransport, HintTargets {
       unanswered.clear();
     }
     open.forEach(
-        message -> reply(message.to(), new EventualMessage.Stored(message.store().id(), 0)));
+        message ->
+            reply(
+                message.to(),
+                new EventualMessage.Stored(message.store().id(), 0, true, false, 0, 0)));
   }
 
   private void reply(NodeId from, PeerMessage.PeerResponse reply) {

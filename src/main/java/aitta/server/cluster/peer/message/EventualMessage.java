@@ -118,11 +118,7 @@ public final class EventualMessage {
       boolean concurrent,
       long incarnation,
       long seqNr)
-      implements PeerResponse {
-    public Stored(long id, long newestTimestamp) {
-      this(id, newestTimestamp, true, false, 0, 0);
-    }
-  }
+      implements PeerResponse {}
 
   /**
    * Requests a key's causal context from an owner, so that a write without a context can replace

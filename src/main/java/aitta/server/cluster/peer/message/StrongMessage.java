@@ -24,11 +24,7 @@ public final class StrongMessage {
    */
   public record ForwardToLeader(
       long id, int range, Request request, @Nullable Confirmation confirmation, Tenant tenant)
-      implements PeerRequest {
-    public ForwardToLeader(long id, int range, Request request) {
-      this(id, range, request, null, Tenant.SYSTEM);
-    }
-  }
+      implements PeerRequest {}
 
   /**
    * Reports that the responding node is not the Raft leader and did not execute the request.
