@@ -80,7 +80,7 @@ class MonitoringIT {
       targets.addAll(cluster.nodes());
       Recording day = new Recording(this::scrape);
       targets.forEach(TestNode::start);
-      targets.forEach(TestNode::awaitReady);
+      TestNode.awaitAllReady(targets);
       settle(day);
       TestNode first = cluster.node(0);
       load(targets);

@@ -240,7 +240,7 @@ class PartitionIT {
     cluster.killAll();
     cluster.network().cut(Set.of(0, 1), Set.of(2, 3));
     cluster.nodes().forEach(TestNode::start);
-    cluster.nodes().forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(cluster.nodes());
     List<TestNode> few = cluster.nodes().subList(0, 2);
     List<TestNode> many = cluster.nodes().subList(2, 4);
     // Each side has two nodes, which need a moment to find each other.

@@ -64,7 +64,7 @@ class WebConsoleIT {
       Files.createFile(folder.resolve("start-" + id));
     }
     cluster.nodes().forEach(TestNode::start);
-    cluster.nodes().forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(cluster.nodes());
     base = cluster.node(0).url();
     TestClient client = cluster.client(0);
     for (String value : new String[] {"ten sacks", "nine sacks"}) {

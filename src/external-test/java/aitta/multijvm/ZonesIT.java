@@ -95,7 +95,7 @@ class ZonesIT {
             .collect(Collectors.joining(","));
     cluster.nodes().forEach(node -> node.env().put("AITTA_SEEDS", seeds));
     cluster.nodes().forEach(TestNode::start);
-    cluster.nodes().forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(cluster.nodes());
     cluster.awaitHealthy();
   }
 }

@@ -68,7 +68,7 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
         last.env().put("AITTA_DATA_DIR", disk.folder().toString());
       }
       cluster.nodes().forEach(TestNode::start);
-      cluster.nodes().forEach(TestNode::awaitReady);
+      TestNode.awaitAllReady(cluster.nodes());
       if (wanted.discardAfterTest()) {
         cluster.awaitAllUp(); // The check for health would leave a tombstone in an empty cluster.
       } else {

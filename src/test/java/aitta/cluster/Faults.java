@@ -118,7 +118,7 @@ public final class Faults {
     }
     cluster.thaw();
     cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(TestNode::start);
-    cluster.nodes().forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(cluster.nodes());
     cluster.awaitHealthy();
   }
 

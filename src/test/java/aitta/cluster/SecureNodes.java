@@ -80,7 +80,7 @@ public final class SecureNodes implements AutoCloseable {
   private void awaitReady(TestNode node) {
     await(node.id() + " to be ready, see " + node.log())
         .pollInterval(Duration.ofMillis(100))
-        .failFast(node.id() + " ended, see " + node.log(), () -> !node.isRunning())
+        .failFast(() -> cluster.nodes().forEach(TestNode::checkIsStarting))
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> ask(node, "GET /health/ready", null).startsWith("HTTP/1.1 200"));
   }

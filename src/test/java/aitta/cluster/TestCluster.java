@@ -158,7 +158,7 @@ public final class TestCluster implements AutoCloseable {
     try {
       prepare();
       nodes.forEach(TestNode::start);
-      nodes.forEach(TestNode::awaitReady);
+      TestNode.awaitAllReady(nodes);
       return this;
     } catch (RuntimeException | Error e) {
       // Print before closing, so that the output shows which nodes were still running.

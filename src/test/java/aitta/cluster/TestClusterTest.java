@@ -74,6 +74,19 @@ class TestClusterTest {
   }
 
   @Test
+  void waitForSeveralNodesFailsWithTheLogOfOneThatHasExited() {
+    try (TestCluster cluster = TestCluster.of("fixture-one-refused", 2).program(fake).prepare()) {
+      cluster.node(0).start();
+      cluster.node(0).pause(); // It never gets ready, like a node that waits for the other one.
+      cluster.node(1).env().put("AITTA_CLUSTER", "other");
+      cluster.node(1).start();
+      assertThatThrownBy(() -> TestNode.awaitAllReady(cluster.nodes()))
+          .hasMessageContaining("n2 ended instead of getting ready")
+          .hasMessageFindingMatch(":\n.*refused");
+    }
+  }
+
+  @Test
   void requestPathsAreSentVerbatim() throws IOException {
     try (TestCluster cluster = TestCluster.of("fixture-paths", 1).program(fake).start()) {
       TestNode node = cluster.node(0);

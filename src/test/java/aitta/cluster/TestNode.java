@@ -181,11 +181,30 @@ public final class TestNode {
 
   /** Like {@link #awaitReady()}, with another time limit. */
   public void awaitReady(Duration limit) {
+    awaitReady(limit, List.of(this));
+  }
+
+  private void awaitReady(Duration limit, List<TestNode> starting) {
     await(id + " to be ready, see " + log)
         .atMost(limit)
         .pollInterval(Duration.ofMillis(100))
-        .failFast(id + " ended instead of getting ready, see " + log, () -> !isRunning())
+        .failFast(() -> starting.forEach(TestNode::checkIsStarting))
         .until(this::isReady);
+  }
+
+  /** Waits until all nodes are ready. Fails once one exits, because the others may wait for it. */
+  public static void awaitAllReady(List<TestNode> nodes) {
+    for (int i = 0; i < nodes.size(); i++) {
+      nodes.get(i).awaitReady(TestLimits.NODE_START, nodes.subList(i, nodes.size()));
+    }
+  }
+
+  /** Fails with the node's log if it has exited. */
+  void checkIsStarting() {
+    if (!isRunning()) {
+      throw new AssertionError(
+          id + " ended instead of getting ready, see " + log + ":\n" + logSinceStart());
+    }
   }
 
   public boolean isReady() {

@@ -209,7 +209,7 @@ class DamageCampaignIT {
         }
       }
       survivors.forEach(TestNode::start);
-      survivors.forEach(TestNode::awaitReady);
+      TestNode.awaitAllReady(survivors);
       TestNode successor = cluster.addNode("n4");
       successor.startAndAwaitReady();
       TestCluster.awaitUnreachable(successor, List.of(cluster.node(2)));
@@ -252,7 +252,7 @@ class DamageCampaignIT {
       victims.retainAll(items);
     }
     cluster.nodes().forEach(TestNode::start);
-    cluster.nodes().forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(cluster.nodes());
     cluster.awaitAllUp();
     await("all ranges to resume")
         .pollInterval(Duration.ofSeconds(5))
@@ -427,7 +427,7 @@ class DamageCampaignIT {
 
   private void startAndReadVictims() {
     cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(TestNode::start);
-    cluster.nodes().forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(cluster.nodes());
     cluster.nodes().forEach(node -> awaitReadable(node, victims));
   }
 

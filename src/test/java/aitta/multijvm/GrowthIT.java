@@ -60,7 +60,7 @@ class GrowthIT {
     awaitDecided(first, 20);
     cluster.killAll();
     cluster.nodes().forEach(TestNode::start);
-    cluster.nodes().forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(cluster.nodes());
 
     change(first, "handoff.rate", "\"1GiB\"");
     awaitAllShared(second);

@@ -66,7 +66,7 @@ class HintHolderIT {
       killed.forEach(TestNode::start);
       holder.awaitReady();
     }
-    others.forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(others);
     await("every owner to have only the new version of every key")
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(

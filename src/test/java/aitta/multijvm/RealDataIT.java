@@ -122,7 +122,7 @@ class RealDataIT {
     expectToServeAlone(cluster.node(1), there);
     cluster.node(0).start();
     cluster.node(2).start();
-    cluster.nodes().forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(cluster.nodes());
     cluster.awaitAllUp();
     cluster.nodes().forEach(node -> assertThat(ring(node)).isEqualTo(ring));
 

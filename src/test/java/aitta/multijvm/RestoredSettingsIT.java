@@ -39,7 +39,7 @@ class RestoredSettingsIT {
       try (AittaClient client = AittaClient.of(asked.url())) {
         client.cluster().remove(dead.id(), true);
       }
-      restored.forEach(TestNode::awaitReady);
+      TestNode.awaitAllReady(restored);
       await().untilAsserted(() -> asked.client().put(key, "kept").expect(204));
     }
   }

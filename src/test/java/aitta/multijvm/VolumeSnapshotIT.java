@@ -59,7 +59,7 @@ class VolumeSnapshotIT {
       runOffline("mark-restored", node.dataDir().toString());
       node.start();
     }
-    cluster.nodes().forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(cluster.nodes());
     TestNode first = faults.node(0);
 
     // A range waits if an owner has a record of a vote or an entry that another owner lacks.
@@ -187,7 +187,7 @@ class VolumeSnapshotIT {
     nodes.forEach(TestNode::term);
     List<DataDirectoryCopy> copies = nodes.stream().map(DataDirectoryCopy::of).toList();
     nodes.forEach(TestNode::start);
-    nodes.forEach(TestNode::awaitReady);
+    TestNode.awaitAllReady(nodes);
     return copies;
   }
 
