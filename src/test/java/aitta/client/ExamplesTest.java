@@ -65,6 +65,16 @@ class ExamplesTest {
         .allSatisfy(shown -> assertThat(squeezed(code)).contains(squeezed(shown.group(1))));
   }
 
+  @Test
+  void clusterFixtureOnTheTestingDocPageMatchesTheShopExample() throws IOException {
+    Path fixture = Path.of("src/examples/shop/src/test/java/shop/ThrowawayCluster.java");
+    String code = Files.readString(fixture);
+    String page = Files.readString(Path.of("src/site/markdown/testing.md"));
+    assertThat(Pattern.compile("(?s)(final class ThrowawayCluster .*?)```").matcher(page).results())
+        .hasSize(1)
+        .allSatisfy(shown -> assertThat(squeezed(code)).endsWith(squeezed(shown.group(1))));
+  }
+
   private static String squeezed(String code) {
     return code.replaceAll("\\bpublic ", "").replaceAll("\\s+", "");
   }
