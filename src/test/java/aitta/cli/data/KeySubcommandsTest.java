@@ -6,14 +6,11 @@ import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.cli.output.Console;
 import aitta.cli.output.Console.CheckedOutput;
-import aitta.client.AittaClient;
-import aitta.client.MemoryCluster;
 import aitta.client.ScriptedNode.RecordedRequest;
 import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
 import aitta.core.model.Key;
-import aitta.testing.TestClients;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,28 +21,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Tests the subcommands get, put, delete, touch, list and batch. */
-class KeySubcommandsTest {
+class KeySubcommandsTest extends WithMemoryCluster {
   private static final WriteOptions AS_SIBLING = WriteOptions.DEFAULT.beside();
-
-  @TempDir Path folder;
-  private final MemoryCluster cluster = new MemoryCluster(1);
-  private final AittaClient client = TestClients.of(cluster.urls());
-  private final CommandLineRun aitta = new CommandLineRun(cluster);
-
-  @AfterEach
-  void stop() {
-    client.close();
-    cluster.close();
-  }
 
   @Test
   void putStoresTheArgumentAndGetPrintsItUnchanged() {

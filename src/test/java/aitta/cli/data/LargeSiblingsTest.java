@@ -3,45 +3,29 @@ package aitta.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cli.CommandLineRun;
-import aitta.client.AittaClient;
 import aitta.client.ListOptions;
-import aitta.client.MemoryCluster;
 import aitta.client.ScriptedNode;
 import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
 import aitta.core.model.Key;
-import aitta.testing.TestClients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the subcommands on keys with more siblings than a client may write. */
-class LargeSiblingsTest {
+class LargeSiblingsTest extends WithMemoryCluster {
   private static final String RECORDS =
       """
       {"key":"a","siblings":[{"value":"MQ=="},{"value":"Mg=="},{"value":"Mw=="}]}
       {"key":"b","value":"NA=="}
       """;
-
-  @TempDir Path folder;
-  private final MemoryCluster cluster = new MemoryCluster(1);
-  private final AittaClient client = TestClients.of(cluster.urls());
-  private final CommandLineRun aitta = new CommandLineRun(cluster);
-
-  @AfterEach
-  void stop() {
-    client.close();
-    cluster.close();
-  }
 
   @Tag("extended")
   @ParameterizedTest

@@ -11,41 +11,26 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
-import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.persistence.state.table.TableId;
 import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a Raft leader while it runs a long Lua script. */
-class LongScriptTest {
+class LongScriptTest extends WithSoleReplica {
   private static final Key KEY = Key.of("redis-0", "rye");
 
-  @TempDir Path dir;
-  private TestSystem system;
-  private RaftReplicaUnderTest replica;
-
   @BeforeEach
-  void open() {
-    system = TestSystem.real(dir);
-    replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
+  void awaitLeadership() {
     replica.write(KEY, "1", 0); // waits until the replica is the leader
-  }
-
-  @AfterEach
-  void close() {
-    system.close();
   }
 
   /** Starts a script with an infinite loop, and waits until it blocks other requests. */

@@ -43,32 +43,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a single Raft replica on a real disk, without running peers. */
-class RaftReplicaTest {
+class RaftReplicaTest extends WithSoleReplica {
   private static final Key KEY = Key.of("barn", "rye");
-  private static final TableId TABLE = TableId.log(RaftReplicaUnderTest.RANGE);
-
-  @TempDir Path dir;
-  private TestSystem system;
-  private RaftReplicaUnderTest replica;
-
-  @BeforeEach
-  void open() {
-    system = TestSystem.real(dir);
-    replica = new RaftReplicaUnderTest(system, TABLE);
-  }
-
-  @AfterEach
-  void close() {
-    system.close();
-  }
 
   @Test
   void expiredObjectIsDeletedWithoutBeingRead(@TempDir Path otherDir) {

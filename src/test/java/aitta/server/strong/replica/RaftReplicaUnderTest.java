@@ -3,6 +3,7 @@ package aitta.server.strong.replica;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.codec.FeatureLevel;
+import aitta.core.fairness.Tenant;
 import aitta.core.fairness.WorkerShares;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
@@ -321,6 +322,11 @@ public final class RaftReplicaUnderTest {
 
   /** Sends a request once, with the given timeout, and returns the future response. */
   public CompletableFuture<PeerMessage.PeerResponse> send(Request request, Duration timeout) {
+    return send(Tenant.SYSTEM, request, timeout);
+  }
+
+  CompletableFuture<PeerMessage.PeerResponse> send(
+      Tenant tenant, Request request, Duration timeout) {
     CompletableFuture<PeerMessage.PeerResponse> answer = new CompletableFuture<>();
     long deadline = clock.nanos() + timeout.toNanos();
     ActorRef<PeerMessage.PeerResponse> replyTo =
@@ -330,7 +336,9 @@ public final class RaftReplicaUnderTest {
                 answer.complete(reply);
               }
             });
-    tell(new RaftReplica.Execute(new LeaderRequest(1, SELF, request, deadline, replyTo)));
+    tell(
+        new RaftReplica.Execute(
+            new LeaderRequest(1, SELF, tenant, request, null, deadline, replyTo)));
     return answer.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 

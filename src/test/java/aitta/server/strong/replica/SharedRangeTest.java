@@ -1,6 +1,5 @@
 package aitta.server.strong.replica;
 
-import static aitta.server.strong.replica.RaftReplicaUnderTest.SELF;
 import static aitta.server.strong.replica.RaftReplicaUnderTest.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,47 +7,29 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.fairness.Tenant;
 import aitta.core.request.Outcome;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.eventual.replica.TestSystem;
-import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.execution.LeaderRequest;
-import aitta.testing.DirectRef;
 import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a Raft leader with two tenants. On its clock, each long request runs for 5 s. */
-class SharedRangeTest {
+class SharedRangeTest extends WithSoleReplica {
   private static final Tenant GREEDY = new Tenant("greedy");
   private static final Tenant QUIET = new Tenant("quiet");
   private static final String[] LONG_INCR = {
     "EVAL", "for i = 1, 5e6 do end return redis.call('INCR', 'n')", "0"
   };
 
-  @TempDir Path dir;
-  private TestSystem system;
-  private RaftReplicaUnderTest replica;
-
   @BeforeEach
-  void open() {
-    system = TestSystem.real(dir);
-    replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
+  void awaitLeadership() {
     replica.run(command("SET", "n", "0")); // waits until the replica is the leader
     replica.stopClock();
     replica.beforeLongRun = () -> pass(5);
-  }
-
-  @AfterEach
-  void close() {
-    system.close();
   }
 
   private void pass(long seconds) {
@@ -60,24 +41,9 @@ class SharedRangeTest {
   }
 
   private CompletableFuture<Outcome> send(Tenant tenant, Duration timeout, String... words) {
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    long deadline = replica.nowNanos() + timeout.toNanos();
-    replica.tell(
-        new RaftReplica.Execute(
-            new LeaderRequest(
-                1,
-                SELF,
-                tenant,
-                command(words),
-                null,
-                deadline,
-                DirectRef.of(
-                    response -> {
-                      if (response instanceof PeerMessage.Forwarded done) {
-                        outcome.complete(done.outcome());
-                      }
-                    }))));
-    return outcome.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    return replica
+        .send(tenant, command(words), timeout)
+        .thenApply(response -> ((PeerMessage.Forwarded) response).outcome());
   }
 
   private static String reply(CompletableFuture<Outcome> outcome) {
