@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * Queue Delay</em>, 2012). This class is thread-safe.
  */
 public final class LoadSensor {
-  /** The time between two calls of {@link #tick}. */
+  /** The delay between two calls of {@link #tick}. Pekko's scheduler adds about 10 ms to it. */
   public static final Duration INTERVAL = Duration.ofMillis(20);
 
   /**
@@ -35,8 +35,9 @@ public final class LoadSensor {
   private static final int STORING_PARTS = 32;
 
   /**
-   * A dispatcher has stalled if a task waits for this many ticks, which is the default timeout of a
-   * request. Ticks are counted instead of time, so that a pause of the process is not a stall.
+   * A dispatcher has stalled if a task waits for this many ticks, which is more than the default
+   * timeout of a request. Ticks are counted instead of time, so that a pause of the process is not
+   * a stall.
    */
   private static final int STALLED_TICKS = 100;
 
