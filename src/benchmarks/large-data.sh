@@ -13,17 +13,17 @@
 #   expiry            500 MB are written to an eventual bucket, and expire.
 #   repair            A node has missed 1 % of a million keys of 1 KiB, and no hints are left.
 #   soak              Nodes with 10 GB each, a secret and tokens serve two tenants for MINUTES (default 60). The quiet one
-#                     sends 80 requests a second, and the greedy one as many as it can on 400 connections. Meanwhile the
-#                     cluster goes through a continuous backup, a rolling restart, kills, a declared restore of one node
-#                     from a volume snapshot, a replaced disk, a join and a leave. Every acknowledged write is verified,
-#                     and again after a restore into a new cluster. A table shows each tenant's failed and late requests
-#                     by event. The tenants also try nodes that are not running, and those failures are called "down".
+#                     sends 80 requests a second. For one minute in three, the greedy one sends as many as it can on 400
+#                     connections. Meanwhile the cluster goes through a continuous backup, a rolling restart, kills, a
+#                     declared restore of one node from a volume snapshot, a replaced disk, a join and a leave. Every
+#                     acknowledged write is verified, and again after a restore into a new cluster. A table shows each
+#                     tenant's failed and late requests by event. Failures at nodes that are not running are called "down".
 #
 # These environment variables change a case. Variables that begin with AITTA_ reach the nodes.
 #
 #   VALUE_BYTES       the size of the values, except in the soak
-#   WAIT_SECONDS      how long to wait for the result (default 300; in the soak, how long it may overrun. On two cores, the
-#                     greedy tenant makes the operations take longer than an hour, so allow 7200 at the scale 1.)
+#   WAIT_SECONDS      how long to wait for the result (default 300; in the soak, how long it may overrun, for which two
+#                     cores need 3600 at the scale 1)
 #   STRONG            if set, refill, delete and expiry use a strong bucket
 #   BATCHES           if set, refill loads its keys in batches, which is faster than one request per key
 #   LINK_MBITS        the speed of the link to the third node while it recovers

@@ -106,8 +106,8 @@ final class Soak {
     try {
       inParallel(3, part -> {
         switch (part) {
-          case 0 -> quiet.serve(QUIET_WORKERS, QUIET_INTERVAL_MILLIS);
-          case 1 -> greedy.serve(GREEDY_WORKERS, 0);
+          case 0 -> quiet.serve(QUIET_WORKERS, QUIET_INTERVAL_MILLIS, () -> true);
+          case 1 -> greedy.serve(GREEDY_WORKERS, 0, this::isFloodDue);
           default -> {
             attempt(unused -> operate());
             tenants.forEach(SoakTenant::stop);
@@ -132,6 +132,14 @@ final class Soak {
     LargeData.print("%s", cluster.rebuildFrom("soak"));
     verifyAll();
     return !hasOperationFailed && quiet.wrong.sum() + greedy.wrong.sum() == 0;
+  }
+
+  /**
+   * The greedy tenant floods the cluster for a third of the time, so that each long operation meets the start and the end of a
+   * flood. Transfers yield to requests, and would take hours on two cores beside a constant flood.
+   */
+  private boolean isFloodDue() {
+    return (int) ((now() - loadedAt) / (seconds / 60)) % 3 == 0;
   }
 
   /** Reports a failure and continues, because the writes are still worth verifying. */

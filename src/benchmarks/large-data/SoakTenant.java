@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.stream.IntStream;
@@ -113,12 +114,16 @@ final class SoakTenant {
 
   /**
    * Runs until {@link #stop}. Each worker verifies a random key and then overwrites it, so that no write is replaced before
-   * it has been checked. It does that at most once per interval.
+   * it has been checked. It does that at most once per interval, and only while {@code isActive} is true.
    */
-  void serve(int workers, int intervalMillis) throws Exception {
+  void serve(int workers, int intervalMillis, BooleanSupplier isActive) throws Exception {
     isServing = true;
     Soak.inParallel(workers, worker -> {
       while (!isStopped) {
+        if (!isActive.getAsBoolean()) {
+          Thread.sleep(500);
+          continue;
+        }
         long next = System.currentTimeMillis() + intervalMillis;
         int key = worker + workers * ThreadLocalRandom.current().nextInt(lastWrites.length() / workers);
         verify(key);
