@@ -207,12 +207,8 @@ public final class ObjectStore {
 
   /** Decodes an object's row. If the object has expired, deletes it and returns null. */
   public @Nullable StoredObject live(Key key, byte[] row) {
-    if (row != lastRow) {
-      last = StoredObject.decode(key, row);
-      lastRow = row;
-    }
-    StoredObject found = Objects.requireNonNull(last);
-    if (!found.isExpiredAt(rows.millis())) {
+    StoredObject found = row == lastRow ? last : StoredObject.decode(key, row);
+    if (!Objects.requireNonNull(found).isExpiredAt(rows.millis())) {
       return found;
     }
     ended.add(key);
