@@ -811,7 +811,7 @@ class SecuredAitta extends Aitta {
     tls.init(null, trust.getTrustManagers(), null);
     sockets = tls.getSocketFactory();
     return Map.of("AITTA_SECRET_FILE", folder + "/secret", "AITTA_TOKENS_FILE", folder + "/tokens",
-        "AITTA_TLS_CERT", folder + "/tls.crt", "AITTA_TLS_KEY", folder + "/tls.key");
+        "AITTA_TLS_CERT", folder + "/tls.crt", "AITTA_TLS_KEY", folder + "/tls.key", "AITTA_TLS_CA", folder + "/tls.crt");
   }
 
   @Override
