@@ -136,7 +136,7 @@ final class Soak {
 
   /**
    * The greedy tenant floods the cluster for a third of the time, so that each long operation meets the start and the end of a
-   * flood. Transfers yield to requests, and would take hours on two cores beside a constant flood.
+   * flood. Transfers yield to requests, and would take hours on two cores during a constant flood.
    */
   private boolean isFloodDue() {
     return (int) ((now() - loadedAt) / (seconds / 60)) % 3 == 0;
