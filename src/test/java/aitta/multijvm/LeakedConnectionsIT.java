@@ -9,6 +9,7 @@ import aitta.cluster.TestCluster;
 import aitta.cluster.TestNode;
 import aitta.server.frontend.redis.RespClient;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.util.ArrayList;
@@ -35,8 +36,11 @@ class LeakedConnectionsIT {
       TestNode node = cluster.node(0);
       String logOfStart = node.logSinceStart();
       int[] ports = {URI.create(node.url()).getPort(), node.redisPort(), node.redisClusterPort()};
+      // The leak has its own address, and so its own tenant. A full port without idle connections
+      // would otherwise dismiss the connections below, which are that tenant's newest.
+      InetAddress leaker = InetAddress.getByName("127.0.0.2");
       for (int i = 0; i < LEAKED; i++) {
-        leaked.add(new Socket(node.host(), ports[i % ports.length]));
+        leaked.add(new Socket(node.host(), ports[i % ports.length], leaker, 0));
       }
 
       // Each of these connections is accepted after all the leaked ones of its port.
