@@ -67,12 +67,6 @@ case $subcommand in
     fi
     # By default, glibc creates up to eight malloc arenas per core, and each arena keeps the memory that was freed in it.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
-    # On a heap below 1000 MiB, G1 costs more CPU time than its shorter pauses are worth. The young generation gets
-    # half the heap, because few objects outlive a request.
-    case "$JAVA_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS" in
-      *-XX:+Use*GC*) ;;
-      *-Xmx[0-9][0-9][0-9][mM]*) options="$options -XX:+UseSerialGC -XX:NewRatio=1" ;;
-    esac
     ;;
   load | import | export | restore) options= ;;
   # Short commands exit before the optimizing JIT compiler would pay off.

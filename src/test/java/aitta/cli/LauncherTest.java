@@ -65,11 +65,10 @@ class LauncherTest {
         .doesNotContain("-XX:+UseSerialGC");
   }
 
+  /** The full collections of the serial collector can be long enough to fail requests. */
   @Test
-  void nodeWithASmallHeapUsesTheSerialCollectorUnlessAnotherIsChosen() throws IOException {
-    assertThat(launch("-Xms512m -Xmx512m", "node")).contains("-XX:+UseSerialGC", "-XX:NewRatio=1");
-    assertThat(launch("-Xmx2048m", "node")).doesNotContain("-XX:+UseSerialGC");
-    assertThat(launch("-Xmx512m -XX:+UseG1GC", "node")).doesNotContain("-XX:+UseSerialGC");
+  void nodeKeepsTheDefaultCollectorOfTheJvmEvenWithASmallHeap() throws IOException {
+    assertThat(launch("-Xms512m -Xmx512m", "node")).doesNotContain("-XX:+UseSerialGC");
   }
 
   @Test

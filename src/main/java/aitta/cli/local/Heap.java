@@ -28,7 +28,7 @@ public record Heap(int megabytes) {
     return new Heap(Integer.parseInt(matcher.group(1)) * (matcher.group(2).equals("g") ? 1024 : 1));
   }
 
-  /** Returns the JVM options. The launcher script chooses the garbage collector from them. */
+  /** Returns the JVM options that fix the heap at this size. */
   List<String> flags() {
     return List.of("-Xms" + megabytes + "m", "-Xmx" + megabytes + "m");
   }
