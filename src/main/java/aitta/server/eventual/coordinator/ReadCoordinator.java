@@ -315,6 +315,13 @@ final class ReadCoordinator implements Coordinator {
   }
 
   private String describe(ReadRound.GiveUp gaveUp) {
+    if (gaveUp.received() >= gaveUp.required()) {
+      // A digest, or a fallback node without a hint, counts as a response but carries no value.
+      return String.format(
+          "a read of range %s got enough responses, but none of its owners %s sent the current"
+              + " value within %s ms; retry later, and check that the owners are up",
+          route.range(), route.owners(), request.timeout().toMillis());
+    }
     return String.format(
         "a read of range %s needs %s of its %s %s to respond within %s ms, but only %s did%s%s;"
             + " retry later, and check that the owners are up",

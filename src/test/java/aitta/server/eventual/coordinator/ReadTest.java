@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.NodeId;
 import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.Outcome;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.request.RequestTrace;
@@ -151,6 +152,21 @@ class ReadTest {
     assertThat(outcome).isInstanceOf(Outcome.QuorumNotMet.class);
     assertThat(((Outcome.QuorumNotMet) outcome).required()).isEqualTo(2);
     assertThat(((Outcome.QuorumNotMet) outcome).received()).isEqualTo(1);
+  }
+
+  @Test
+  void quorumErrorReportsAMissingValueIfEnoughOwnersHaveSentDigests() {
+    cluster.network.silence(B);
+    cluster.node("a").ask(putAt("v", ConsistencyLevel.QUORUM, true));
+    cluster.network.wake(B);
+    cluster.network.holdWhere(
+        (to, envelope) ->
+            envelope.message() instanceof EventualMessage.DataReply data
+                && !data.siblings().isEmpty());
+    var missed = (Outcome.QuorumNotMet) cluster.node("b").ask(read(ConsistencyLevel.QUORUM, true));
+    assertThat(missed.received()).isEqualTo(missed.required());
+    assertThat(missed.detail()).contains("got enough responses", "sent the current value");
+    cluster.network.lose();
   }
 
   @Test
