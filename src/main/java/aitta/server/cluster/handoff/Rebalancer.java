@@ -372,7 +372,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
           .warn(
               "Range {} has been moving from {} to {} for {} s and is still waiting: {}",
               change.range,
-              change.readiness.replicaSet(),
+              change.readiness.replicaSet().owners(),
               owners.ring().target().get(change.range),
               SLOW_CHANGE_NANOS / 1_000_000_000,
               change.readiness.missing().orElse(""));

@@ -130,7 +130,7 @@ final class PeerConnections {
       lastWarningNanos = System.nanoTime();
       LOG.warn(
           "TLS handshake with {}:{} failed. Both nodes need the same AITTA_SECRET_FILE, or"
-              + " certificates from the same CA.",
+              + " certificates from the same CA. Ignore this warning if that node was stopping.",
           engine.getPeerHost(),
           engine.getPeerPort());
     }
