@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  */
 final class RaftModelChecker {
   /** A search stops at this number of states to protect the heap, and is then incomplete. */
-  private static final int MAX_STATES = 1_500_000;
+  private static final int MAX_STATES = 4_000_000;
 
   /** A recovery skips a multiple of this number of terms. */
   private static final int SKIPPED_TERMS = 256;
