@@ -94,8 +94,9 @@ class AccessTest {
                   Collections.nCopies(CommandStore.RANGES, NODE)));
 
   @AfterEach
-  void restoreTokens() {
+  void restoreTokensAndSettings() {
     tokens = table(READER, WRITER);
+    REDIS.backend.administration.settings.remove(RuntimeSetting.keyEventsOf("redis-1"));
     REDIS.backend.administration.settings.remove(RuntimeSetting.keyEventsOf("redis-10"));
   }
 
