@@ -66,7 +66,7 @@ class EveryEndpointIsGuardedTest {
   private static final Queue<AuditEvent> audit = new ConcurrentLinkedQueue<>();
   private static final Map<String, String> lines = new ConcurrentHashMap<>(); // keyed by token id
   private static volatile TokenTable tokens;
-  private static final AtomicInteger lookups = new AtomicInteger();
+  private static final AtomicInteger accessChecks = new AtomicInteger();
   private static final String READER = token("reader", new Grant(Role.READER, ""));
   private static final String WRITER = token("writer", new Grant(Role.WRITER, ""));
   private static final String ADMIN = token("admin", new Grant(Role.ADMIN, ""));
@@ -122,9 +122,13 @@ class EveryEndpointIsGuardedTest {
     }
   }
 
+  /** Returns the tokens, and counts the lookups that authorize a request, not just identify it. */
   private static TokenTable lookUp() {
     TokenTable current = tokens;
-    lookups.incrementAndGet();
+    if (StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("permits")))) {
+      accessChecks.incrementAndGet();
+    }
     return current;
   }
 
@@ -351,9 +355,9 @@ class EveryEndpointIsGuardedTest {
           TestHttpServer.request(
               endpoint.request(), "{}", bearer(token), "Content-Type: application/json");
       try (RawConnection connection = http.connect()) {
-        lookups.set(0);
+        accessChecks.set(0);
         connection.send(request.substring(0, request.length() - 1));
-        briskly.until(() -> lookups.get() >= 2); // It was authenticated, and then authorized.
+        briskly.until(() -> accessChecks.get() > 0); // An earlier change would cause a refusal.
         grant(token, isRevoked ? new Grant[0] : new Grant[] {Grant.parse("admin:bucket=b2")});
         assertThat(connection.isAtEnd()).as(endpoint.toString()).isTrue();
       }
