@@ -76,7 +76,7 @@
     <awaitility.version>4.4.1</awaitility.version>
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <!-- Pekko and RocksDB need these JDK packages, which the jar's manifest opens too, and native code and sun.misc.Unsafe. -->
     <jvm.opens>--add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</jvm.opens>
     <!-- The seconds that a test JVM has for stopping its shared clusters after the last test. -->

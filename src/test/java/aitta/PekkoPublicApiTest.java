@@ -102,12 +102,11 @@ class PekkoPublicApiTest {
    * inspect Pekko's members and annotations.
    */
   private static JavaClasses withPekko(Function<ClassFileImporter, JavaClasses> importing) {
-    return ArchConfiguration.withThreadLocalScope(
-        configuration -> {
-          configuration.setClassResolver(SelectedClassResolverFromClasspath.class);
-          configuration.setClassResolverArguments("org.apache.pekko");
-          return importing.apply(new ClassFileImporter());
-        });
+    return ArchConfiguration.withThreadLocalScope(configuration -> {
+      configuration.setClassResolver(SelectedClassResolverFromClasspath.class);
+      configuration.setClassResolverArguments("org.apache.pekko");
+      return importing.apply(new ClassFileImporter());
+    });
   }
 
   private List<String> internalUses(JavaClass type) {

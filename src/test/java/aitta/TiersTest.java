@@ -77,11 +77,10 @@ class TiersTest {
             Path.of("src/site/markdown/guarantees.md"), "`(\\w+)#(\\w+)`(?: \\((\\w+) tier\\))?");
     assertThat(named)
         .isNotEmpty()
-        .allSatisfy(
-            test ->
-                assertThat(test.group(3))
-                    .as(test.group())
-                    .isEqualTo(tier(test.group(1), test.group(2))));
+        .allSatisfy(test ->
+            assertThat(test.group(3))
+                .as(test.group())
+                .isEqualTo(tier(test.group(1), test.group(2))));
   }
 
   /** Returns the tier of a test method, as the profiles in pom.xml derive it from the tags. */

@@ -57,13 +57,12 @@ class TroubleshootingTest {
   void everyFaultHasARowWithSymptomsAndRemedy() {
     assertThat(rows.stream().map(row -> row.split(" \\| ")[0].substring(2))).containsAll(FAULTS);
     assertThat(rows)
-        .allSatisfy(
-            row -> {
-              String[] cells = row.split(" \\| ");
-              assertThat(cells).hasSize(3);
-              assertThat(cells[1]).hasSizeGreaterThan(40);
-              assertThat(cells[2]).hasSizeGreaterThan(40);
-            });
+        .allSatisfy(row -> {
+          String[] cells = row.split(" \\| ");
+          assertThat(cells).hasSize(3);
+          assertThat(cells[1]).hasSizeGreaterThan(40);
+          assertThat(cells[2]).hasSizeGreaterThan(40);
+        });
   }
 
   @Test

@@ -115,14 +115,13 @@ public final class SeaweedFs implements AutoCloseable {
         .pollInterval(Duration.ofMillis(250))
         .ignoreExceptionsInstanceOf(SdkException.class)
         .failFast(() -> assertThat(process.isAlive()).as(Files.readString(log)).isTrue())
-        .untilAsserted(
-            () -> {
-              if (client.listBuckets().buckets().isEmpty()) {
-                client.createBucket(create -> create.bucket(BUCKET));
-              }
-              client.putObject(
-                  put -> put.bucket(BUCKET).key("ready"), RequestBody.fromBytes(new byte[4096]));
-            });
+        .untilAsserted(() -> {
+          if (client.listBuckets().buckets().isEmpty()) {
+            client.createBucket(create -> create.bucket(BUCKET));
+          }
+          client.putObject(
+              put -> put.bucket(BUCKET).key("ready"), RequestBody.fromBytes(new byte[4096]));
+        });
   }
 
   /** Sends SIGKILL to the store, and waits for it to exit. */

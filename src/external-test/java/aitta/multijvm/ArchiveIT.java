@@ -135,10 +135,9 @@ class ArchiveIT {
     assertThat(new TestClient("127.0.0.1", http).get("/metrics").text())
         .contains("aitta_build_info{commit=\"%s\",version=\"%s\"} 1".formatted(commit, version));
     await("the node to report its build")
-        .untilAsserted(
-            () ->
-                assertThat(run("./link status -o raw"))
-                    .contains("\t" + version + "\t" + commit + "\t"));
+        .untilAsserted(() ->
+            assertThat(run("./link status -o raw"))
+                .contains("\t" + version + "\t" + commit + "\t"));
   }
 
   private static ShellBlock block(String containing) throws IOException {

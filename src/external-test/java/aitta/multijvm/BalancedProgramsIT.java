@@ -85,10 +85,9 @@ class BalancedProgramsIT {
     await("all programs to make progress")
         .pollInterval(Duration.ofMillis(50))
         .failFast("a program has exited", () -> !programs.stream().allMatch(LineProcess::isAlive))
-        .until(
-            () ->
-                IntStream.range(0, targets.size())
-                    .allMatch(i -> programs.get(i).lines(start).size() >= targets.get(i)));
+        .until(() ->
+            IntStream.range(0, targets.size())
+                .allMatch(i -> programs.get(i).lines(start).size() >= targets.get(i)));
   }
 
   /**
@@ -116,11 +115,10 @@ class BalancedProgramsIT {
     killAndRestartNode(faults, "");
 
     await("both rate limits to be reached, and the per-second limit to reset")
-        .until(
-            () ->
-                !limits.lines("/hour 429").isEmpty()
-                    && !limits.lines("/second 429").isEmpty()
-                    && limits.lines("/second 200").size() > 20);
+        .until(() ->
+            !limits.lines("/hour 429").isEmpty()
+                && !limits.lines("/second 429").isEmpty()
+                && limits.lines("/second 200").size() > 20);
     limits.end();
     assertThat(limits.lines("/hour 200")).hasSizeBetween(1, 100);
     int together = counted(faults, counters, fresh);
@@ -239,10 +237,9 @@ class BalancedProgramsIT {
     sender.end();
     List<String> sent = sender.lines("sent");
     await("all jobs to complete, except those lost with a broken connection")
-        .until(
-            () ->
-                lost(sent.subList(early, sent.size())).isEmpty()
-                    && lost(sent).size() <= program.mostLost());
+        .until(() ->
+            lost(sent.subList(early, sent.size())).isEmpty()
+                && lost(sent).size() <= program.mostLost());
     System.out.println(program + " has lost " + lost(sent));
   }
 
@@ -266,11 +263,10 @@ class BalancedProgramsIT {
     for (LineProcess from : programs) {
       String own = text + programs.indexOf(from);
       await(own + " to reach every server")
-          .until(
-              () -> {
-                from.say(own);
-                return programs.stream().noneMatch(server -> server.lines(own).isEmpty());
-              });
+          .until(() -> {
+            from.say(own);
+            return programs.stream().noneMatch(server -> server.lines(own).isEmpty());
+          });
     }
   }
 }

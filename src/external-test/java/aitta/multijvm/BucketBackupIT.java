@@ -63,16 +63,14 @@ class BucketBackupIT {
           AittaClient client = TestClients.of(lost.node(0).url())) {
         chosen = backUpWhileTheStoreCrashes(client, new CommandLineRun(lost.node(0).url()));
         await("the list of backups")
-            .untilAsserted(
-                () ->
-                    assertThat(listedBackups(lost.node(0)))
-                        .containsExactly("shop RUNNING", "monday DONE"));
+            .untilAsserted(() ->
+                assertThat(listedBackups(lost.node(0)))
+                    .containsExactly("shop RUNNING", "monday DONE"));
         assertThat(lost.nodes())
-            .allSatisfy(
-                node ->
-                    assertThat(node.logSinceStart())
-                        .contains("incremental backup failed")
-                        .doesNotContain(SeaweedFs.KEY_ID, SeaweedFs.SECRET));
+            .allSatisfy(node ->
+                assertThat(node.logSinceStart())
+                    .contains("incremental backup failed")
+                    .doesNotContain(SeaweedFs.KEY_ID, SeaweedFs.SECRET));
       }
       try (TestCluster empty = start("bucket-restored", 1);
           AittaClient client = TestClients.of(empty.node(0).url())) {
@@ -117,14 +115,13 @@ class BucketBackupIT {
   private void killStoreDuringAnUpload(AittaClient client) {
     AtomicBoolean isKilled = new AtomicBoolean();
     CompletableFuture<Void> writer =
-        Background.run(
-            () -> {
-              for (int i = 0; i < LARGE_VALUES || !isKilled.get(); i++) {
-                byte[] value = new byte[LARGE_BYTES];
-                new Random(i).nextBytes(value);
-                client.put(Key.of("large", "k" + i % LARGE_VALUES), new Value(value, "a/b", ""));
-              }
-            });
+        Background.run(() -> {
+          for (int i = 0; i < LARGE_VALUES || !isKilled.get(); i++) {
+            byte[] value = new byte[LARGE_BYTES];
+            new Random(i).nextBytes(value);
+            client.put(Key.of("large", "k" + i % LARGE_VALUES), new Value(value, "a/b", ""));
+          }
+        });
     try {
       await("a multipart upload")
           .pollInterval(Duration.ofMillis(20))
@@ -166,11 +163,10 @@ class BucketBackupIT {
 
   private static void awaitAll(AittaClient client, Predicate<BackupReport.Node> condition) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(client.cluster().backupStatus("shop").nodes())
-                    .hasSize(3)
-                    .allMatch(condition));
+        .untilAsserted(() ->
+            assertThat(client.cluster().backupStatus("shop").nodes())
+                .hasSize(3)
+                .allMatch(condition));
   }
 
   private static void writeNotes(AittaClient client, String text) {

@@ -163,10 +163,9 @@ class ClientScenariosIT {
         (language, client) ->
             await()
                 .failFast(() -> assertThat(feeds.get(language.ordinal())).isNotDone())
-                .untilAsserted(
-                    () ->
-                        assertThat(client.call(Request.of(WATCHED, bucket)).values())
-                            .containsAll(shop.items)));
+                .untilAsserted(() ->
+                    assertThat(client.call(Request.of(WATCHED, bucket)).values())
+                        .containsAll(shop.items)));
   }
 
   /** A cart and three counters that the callers of all languages share. */

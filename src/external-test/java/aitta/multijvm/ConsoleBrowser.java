@@ -117,29 +117,26 @@ final class ConsoleBrowser implements AutoCloseable {
     context.addInitScript(
         "document.addEventListener('securitypolicyviolation', (e) =>"
             + " console.error('policy violated: ' + e.violatedDirective + ' ' + e.blockedURI))");
-    context.onRequest(
-        request -> {
-          String url = request.url();
-          if (!url.startsWith(base + "/") && !url.startsWith("blob:") && !url.startsWith("data:")) {
-            violations.add("asked " + url);
-          }
-        });
+    context.onRequest(request -> {
+      String url = request.url();
+      if (!url.startsWith(base + "/") && !url.startsWith("blob:") && !url.startsWith("data:")) {
+        violations.add("asked " + url);
+      }
+    });
     context.addInitScript(AXE);
     Page page = context.newPage();
-    page.onConsoleMessage(
-        message -> {
-          // Chromium logs every 4xx and 5xx response, including those that the page expects.
-          boolean isHttpError = message.text().startsWith("Failed to load resource");
-          if (!isHttpError && List.of("error", "warning").contains(message.type())) {
-            violations.add(message.type() + " " + message.text());
-          }
-        });
+    page.onConsoleMessage(message -> {
+      // Chromium logs every 4xx and 5xx response, including those that the page expects.
+      boolean isHttpError = message.text().startsWith("Failed to load resource");
+      if (!isHttpError && List.of("error", "warning").contains(message.type())) {
+        violations.add(message.type() + " " + message.text());
+      }
+    });
     page.onPageError(error -> violations.add("thrown " + error));
-    page.onDialog(
-        dialog -> {
-          violations.add("dialog " + dialog.message());
-          dialog.dismiss();
-        });
+    page.onDialog(dialog -> {
+      violations.add("dialog " + dialog.message());
+      dialog.dismiss();
+    });
     return page;
   }
 

@@ -399,11 +399,10 @@ class ContainersIT {
         .pollInterval(Duration.ofSeconds(1))
         .failFast(
             () -> assertThat(node.process().isAlive()).as(Files.readString(node.log())).isTrue())
-        .untilAsserted(
-            () ->
-                assertThat(image.start(container, image.healthCheck()).process().waitFor())
-                    .as(Files.readString(node.log()))
-                    .isZero());
+        .untilAsserted(() ->
+            assertThat(image.start(container, image.healthCheck()).process().waitFor())
+                .as(Files.readString(node.log()))
+                .isZero());
   }
 
   /** Runs a subcommand in a container and returns its output. */

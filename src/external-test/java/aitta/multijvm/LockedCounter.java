@@ -90,11 +90,10 @@ final class LockedCounter {
                 Long.parseLong(arguments[4]));
     AtomicBoolean isOver = new AtomicBoolean();
     Thread input =
-        new Thread(
-            () -> {
-              new Scanner(System.in).hasNext();
-              isOver.set(true);
-            });
+        new Thread(() -> {
+          new Scanner(System.in).hasNext();
+          isOver.set(true);
+        });
     input.setDaemon(true);
     input.start();
     while (!isOver.get()) {

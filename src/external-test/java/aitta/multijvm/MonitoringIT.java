@@ -211,11 +211,10 @@ class MonitoringIT {
   private Recording recordOnce(BooleanSupplier failsAsIntended) {
     AtomicReference<Recording> recording = new AtomicReference<>();
     await()
-        .until(
-            () -> {
-              recording.set(new Recording(this::scrape));
-              return failsAsIntended.getAsBoolean();
-            });
+        .until(() -> {
+          recording.set(new Recording(this::scrape));
+          return failsAsIntended.getAsBoolean();
+        });
     return recording.get();
   }
 
@@ -242,15 +241,14 @@ class MonitoringIT {
   private void awaitSettled() {
     await("no alerts and no handoff")
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () -> {
-              for (TestNode node : targets) {
-                assertThat(node.client().get("/metrics").text().lines())
-                    .contains("aitta_node_ready 1.0", "aitta_handoff_ranges 0.0")
-                    .filteredOn(line -> line.startsWith("aitta_alerts"))
-                    .isEmpty();
-              }
-            });
+        .untilAsserted(() -> {
+          for (TestNode node : targets) {
+            assertThat(node.client().get("/metrics").text().lines())
+                .contains("aitta_node_ready 1.0", "aitta_handoff_ranges 0.0")
+                .filteredOn(line -> line.startsWith("aitta_alerts"))
+                .isEmpty();
+          }
+        });
   }
 
   /** Scrapes all targets and checks each response. The value is null for a node that is down. */

@@ -165,10 +165,9 @@ class PartitionIT {
     try (Workers.Running<Integer> running = registers.start(faults.random())) {
       cluster.network().cutOneWay(0, 1);
       await("a node to be marked unreachable")
-          .until(
-              () ->
-                  TestCluster.statuses(cluster.node(0)).containsValue("unreachable")
-                      || running.isDone());
+          .until(() ->
+              TestCluster.statuses(cluster.node(0)).containsValue("unreachable")
+                  || running.isDone());
       int before = registers.acknowledged();
       await("writes to continue")
           .until(() -> registers.acknowledged() > before + KEYS || running.isDone());
@@ -262,13 +261,10 @@ class PartitionIT {
 
   private static void awaitSeesUp(TestNode node, List<TestNode> all) {
     await(node.id() + " to see " + all)
-        .untilAsserted(
-            () ->
-                assertThat(all)
-                    .allSatisfy(
-                        other ->
-                            assertThat(TestCluster.statuses(node))
-                                .containsEntry(other.id(), "up")));
+        .untilAsserted(() ->
+            assertThat(all)
+                .allSatisfy(other ->
+                    assertThat(TestCluster.statuses(node)).containsEntry(other.id(), "up")));
   }
 
   private void expectHealedWithoutRestart() {
@@ -308,17 +304,14 @@ class PartitionIT {
   private void awaitSiblings(TestNode node, String prefix, int count) {
     await("both versions at " + node.id())
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () ->
-                IntStream.range(0, count)
-                    .forEach(
-                        i ->
-                            assertThat(
-                                    node.client().get(path(prefix, i)).expect(300).siblingTexts())
-                                .as("%s%d at %s", prefix, i, node.id())
-                                // A value may appear twice, because a write is sent to a second
-                                // owner if the first owner is slow.
-                                .containsOnly("few", "many")));
+        .untilAsserted(() ->
+            IntStream.range(0, count)
+                .forEach(i ->
+                    assertThat(node.client().get(path(prefix, i)).expect(300).siblingTexts())
+                        .as("%s%d at %s", prefix, i, node.id())
+                        // A value may appear twice, because a write is sent to a second
+                        // owner if the first owner is slow.
+                        .containsOnly("few", "many")));
   }
 
   private String path(String prefix, int i) {

@@ -286,7 +286,8 @@ class PythonAndJavaScriptIT {
             await client.update('carts', 'web', (read) => read.single().text());
             const { value, expires } = await client.get('carts', 'web');
             return [value.text(), expires instanceof Date, await client.increment('events', 'visits', 2n ** 62n)].join(' ');
-          }""";
+          }\
+          """;
       assertThat(page.evaluate(merge, List.of(nodes.url(0), writer)))
           .isEqualTo("oats,rye true 4611686018427387904");
 
@@ -295,7 +296,8 @@ class PythonAndJavaScriptIT {
       String read =
           """
           ([url, token]) => fetch(url + '/v1/buckets', { headers: { Authorization: `Bearer ${token}` } })
-            .then((response) => response.statusText, (error) => error.name)""";
+            .then((response) => response.statusText, (error) => error.name)\
+          """;
       assertThat(page.evaluate(read, List.of(nodes.url(0), writer))).isEqualTo("TypeError");
     }
   }

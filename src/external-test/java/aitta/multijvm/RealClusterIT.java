@@ -102,9 +102,8 @@ class RealClusterIT {
     for (int node = 0; node < NODES; node++) {
       TestClient client = client(node);
       await("n" + (node + 1) + " to reach all")
-          .until(
-              () ->
-                  client.get(path + "?r=all&strict=true", "Authorization", bearer).status() == 200);
+          .until(() ->
+              client.get(path + "?r=all&strict=true", "Authorization", bearer).status() == 200);
     }
   }
 

@@ -69,26 +69,25 @@ final class Recording {
   private void append(Map<TestNode, Scrape> now, boolean increases) {
     Map<String, Double> previous = samples.isEmpty() ? Map.of() : samples.get(samples.size() - 1);
     Map<String, Double> next = new HashMap<>();
-    now.forEach(
-        (node, scrape) -> {
-          next.put(labelled("up", node), scrape == null ? 0.0 : 1.0);
-          if (scrape == null) {
-            return;
-          }
-          Scrape before = last.get(node);
-          for (Map.Entry<String, Double> one : scrape.values().entrySet()) {
-            String series = labelled(one.getKey(), node);
-            double value = one.getValue();
-            if (scrape.isCumulative(one.getKey())
-                && previous.containsKey(series)
-                && before != null
-                && scrape.isOfSameProcessAs(before)) {
-              double increase = value - before.values().getOrDefault(one.getKey(), 0.0);
-              value = previous.get(series) + (increases ? increase : 0);
-            }
-            next.put(series, value);
-          }
-        });
+    now.forEach((node, scrape) -> {
+      next.put(labelled("up", node), scrape == null ? 0.0 : 1.0);
+      if (scrape == null) {
+        return;
+      }
+      Scrape before = last.get(node);
+      for (Map.Entry<String, Double> one : scrape.values().entrySet()) {
+        String series = labelled(one.getKey(), node);
+        double value = one.getValue();
+        if (scrape.isCumulative(one.getKey())
+            && previous.containsKey(series)
+            && before != null
+            && scrape.isOfSameProcessAs(before)) {
+          double increase = value - before.values().getOrDefault(one.getKey(), 0.0);
+          value = previous.get(series) + (increases ? increase : 0);
+        }
+        next.put(series, value);
+      }
+    });
     samples.add(next);
   }
 

@@ -123,12 +123,11 @@ class RedisListenersIT {
     String id = logIn(sessions, "anna", seconds);
     meanwhile.run();
     await("the session to expire")
-        .untilAsserted(
-            () ->
-                assertThat(events)
-                    .filteredOn(SessionExpiredEvent.class::isInstance)
-                    .extracting(event -> ((SessionExpiredEvent) event).getSessionId())
-                    .containsExactly(id));
+        .untilAsserted(() ->
+            assertThat(events)
+                .filteredOn(SessionExpiredEvent.class::isInstance)
+                .extracting(event -> ((SessionExpiredEvent) event).getSessionId())
+                .containsExactly(id));
     assertThat(sessions.findByPrincipalName("anna")).isEmpty();
     assertThat(template.keys(fresh + ":index:*")).isEmpty();
   }

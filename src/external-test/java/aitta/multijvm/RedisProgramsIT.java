@@ -182,14 +182,13 @@ class RedisProgramsIT {
     }
     await("all programs to make progress")
         .pollInterval(Duration.ofMillis(50))
-        .untilAsserted(
-            () -> {
-              for (int i = 0; i < done.length(); i++) {
-                assertThat(working.futures().get(i).isDone() ? targets.get(i) : done.get(i))
-                    .as("%s, which last failed with %s", programs.get(i), failures.get(i))
-                    .isGreaterThanOrEqualTo(targets.get(i));
-              }
-            });
+        .untilAsserted(() -> {
+          for (int i = 0; i < done.length(); i++) {
+            assertThat(working.futures().get(i).isDone() ? targets.get(i) : done.get(i))
+                .as("%s, which last failed with %s", programs.get(i), failures.get(i))
+                .isGreaterThanOrEqualTo(targets.get(i));
+          }
+        });
     if (working.futures().stream().anyMatch(one -> one.isDone())) {
       stopped.set(true);
       working.join(); // Rethrows the worker's failure.

@@ -160,12 +160,11 @@ class RegionLatencyIT {
       awaitFollowers();
       regions.awaitLeadersIn("eu");
       await("the Raft terms to stay the same under load")
-          .until(
-              () -> {
-                List<JsonNode> terms = RegionalCluster.raftGroups(eu.get(0)).findValues("term");
-                inserts.awaitMore();
-                return RegionalCluster.raftGroups(eu.get(0)).findValues("term").equals(terms);
-              });
+          .until(() -> {
+            List<JsonNode> terms = RegionalCluster.raftGroups(eu.get(0)).findValues("term");
+            inserts.awaitMore();
+            return RegionalCluster.raftGroups(eu.get(0)).findValues("term").equals(terms);
+          });
       assertThat(largeWrites.isDone())
           .as("whether the writer of large values has failed")
           .isFalse();
@@ -190,15 +189,12 @@ class RegionLatencyIT {
     long begun = System.nanoTime();
     await("all followers to catch up")
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () ->
-                assertThat(
-                        RegionalCluster.raftGroups(regions.cluster().node(0)).findParents("state"))
-                    .isNotEmpty()
-                    .allMatch(
-                        follower ->
-                            follower.path("state").asText().equals("following")
-                                && follower.path("lag").asLong(Long.MAX_VALUE) < 5));
+        .untilAsserted(() ->
+            assertThat(RegionalCluster.raftGroups(regions.cluster().node(0)).findParents("state"))
+                .isNotEmpty()
+                .allMatch(follower ->
+                    follower.path("state").asText().equals("following")
+                        && follower.path("lag").asLong(Long.MAX_VALUE) < 5));
     System.out.printf(
         "%s: followers caught up in %.1f s%n", layout, (System.nanoTime() - begun) / 1e9);
   }
@@ -262,14 +258,13 @@ class RegionLatencyIT {
 
     void print() {
       System.out.println(title);
-      millis.forEach(
-          (operation, all) -> {
-            List<Double> sorted = all.stream().sorted().toList();
-            int count = sorted.size();
-            System.out.printf(
-                "  %-22s %4d requests, p50 %6.1f ms, p99 %6.1f ms%n",
-                operation, count, sorted.get(count / 2), sorted.get((count * 99 - 1) / 100));
-          });
+      millis.forEach((operation, all) -> {
+        List<Double> sorted = all.stream().sorted().toList();
+        int count = sorted.size();
+        System.out.printf(
+            "  %-22s %4d requests, p50 %6.1f ms, p99 %6.1f ms%n",
+            operation, count, sorted.get(count / 2), sorted.get((count * 99 - 1) / 100));
+      });
     }
 
     @Override

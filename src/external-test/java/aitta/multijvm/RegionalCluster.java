@@ -91,11 +91,10 @@ final class RegionalCluster implements AutoCloseable {
     List<TestNode> nodes = nodesIn(region);
     await("all leaders to be in " + region)
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () ->
-                assertThat(raftGroups(nodes.get(0)))
-                    .isNotEmpty()
-                    .allMatch(range -> ids(nodes).contains(range.path("leader").asText())));
+        .untilAsserted(() ->
+            assertThat(raftGroups(nodes.get(0)))
+                .isNotEmpty()
+                .allMatch(range -> ids(nodes).contains(range.path("leader").asText())));
   }
 
   static JsonNode raftGroups(TestNode observer) {

@@ -140,11 +140,10 @@ class RegionsIT {
     await("the owners of " + path + " to converge")
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () ->
-                assertThat(NodeContents.of(regions.cluster().node(0), path))
-                    .hasSize(6)
-                    .allMatch(copy -> expected.test(copy.versions())));
+        .untilAsserted(() ->
+            assertThat(NodeContents.of(regions.cluster().node(0), path))
+                .hasSize(6)
+                .allMatch(copy -> expected.test(copy.versions())));
   }
 
   @Test

@@ -102,12 +102,11 @@ record Scrape(String text, Map<String, String> types, Map<String, Double> values
     previous.types.forEach(
         (name, type) -> assertThat(types.getOrDefault(name, type)).as(name).isEqualTo(type));
     if (isOfSameProcessAs(previous)) {
-      previous.values.forEach(
-          (series, value) -> {
-            if (previous.isCumulative(series) && values.containsKey(series)) {
-              assertThat(values.get(series)).as(series).isGreaterThanOrEqualTo(value);
-            }
-          });
+      previous.values.forEach((series, value) -> {
+        if (previous.isCumulative(series) && values.containsKey(series)) {
+          assertThat(values.get(series)).as(series).isGreaterThanOrEqualTo(value);
+        }
+      });
     }
   }
 }

@@ -51,10 +51,9 @@ class SentinelIT {
       awaitProgress(redis, ioredis, python);
       TestNode successor = agreedMaster(nodes.stream().filter(node -> node != master).toList());
       await("Sentinel to announce the new master")
-          .until(
-              () ->
-                  ioredis.lines("switch mymaster").stream()
-                      .anyMatch(line -> line.endsWith(" " + successor.redisPort())));
+          .until(() ->
+              ioredis.lines("switch mymaster").stream()
+                  .anyMatch(line -> line.endsWith(" " + successor.redisPort())));
 
       master.startAndAwaitReady();
       faults.cluster().awaitHealthy();

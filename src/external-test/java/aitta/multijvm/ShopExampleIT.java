@@ -101,12 +101,11 @@ class ShopExampleIT {
     for (String cookie : List.of(leaving, staying)) {
       String everywhere = sessionPath(bucket, cookie) + "?explain=true";
       await("all owners to have the session")
-          .untilAsserted(
-              () ->
-                  assertThat(split.client(0).get(everywhere).expect(200).json().get("replicas"))
-                      .filteredOn(replica -> !replica.get("fallback").asBoolean())
-                      .hasSize(3)
-                      .allSatisfy(replica -> assertThat(replica.get("versions")).isNotEmpty()));
+          .untilAsserted(() ->
+              assertThat(split.client(0).get(everywhere).expect(200).json().get("replicas"))
+                  .filteredOn(replica -> !replica.get("fallback").asBoolean())
+                  .hasSize(3)
+                  .allSatisfy(replica -> assertThat(replica.get("versions")).isNotEmpty()));
     }
 
     split.network().cut(Set.of(0, 1), Set.of(2, 3));
@@ -126,12 +125,11 @@ class ShopExampleIT {
         .untilAsserted(() -> split.client(0).get(refreshed).expect(300));
     for (TestClient shop : List.of(right, left)) {
       await()
-          .untilAsserted(
-              () -> {
-                shop.put("/session/language/en", "", "Cookie", leaving).expect(401);
-                JsonNode visitor = shop.get("/session", "Cookie", staying).expect(200).json();
-                assertThat(visitor.get("language").asText()).isEqualTo("sv");
-              });
+          .untilAsserted(() -> {
+            shop.put("/session/language/en", "", "Cookie", leaving).expect(401);
+            JsonNode visitor = shop.get("/session", "Cookie", staying).expect(200).json();
+            assertThat(visitor.get("language").asText()).isEqualTo("sv");
+          });
     }
   }
 
@@ -189,11 +187,10 @@ class ShopExampleIT {
   private void checkTraceReachesTheLogOfTheNode(TestClient shop) {
     String trace = "00-" + UUID.randomUUID().toString().replace("-", "") + "-0123456789abcdef-01";
     await()
-        .untilAsserted(
-            () -> {
-              shop.put("/carts/traced/articles/rye", "", "traceparent", trace).expect(200);
-              assertThat(node.logSinceStart()).contains("(traceparent " + trace + ")");
-            });
+        .untilAsserted(() -> {
+          shop.put("/carts/traced/articles/rye", "", "traceparent", trace).expect(200);
+          assertThat(node.logSinceStart()).contains("(traceparent " + trace + ")");
+        });
   }
 
   private void checkConcurrentAddsLoseNothing(TestClient shop) {

@@ -166,11 +166,10 @@ class WebConsoleIT {
     Locator reads = page.locator(".plot").first().locator(".line-0 .value");
     TestClient client = cluster.client(0);
     Awaitility.await()
-        .until(
-            () -> {
-              client.get(Paths.key(BUCKET, "cart")).expect(200);
-              return reads.textContent().matches("[0-9.]*[1-9][0-9.]*/s");
-            });
+        .until(() -> {
+          client.get(Paths.key(BUCKET, "cart")).expect(200);
+          return reads.textContent().matches("[0-9.]*[1-9][0-9.]*/s");
+        });
     Locator svg = page.locator(".plot svg").first();
     svg.focus();
     page.keyboard().press("ArrowLeft");
@@ -191,20 +190,13 @@ class WebConsoleIT {
     try (RespClient redis = cluster.node(1).redis()) {
       assertThat(redis.ask("CLIENT", "SETNAME", "<b>" + "w".repeat(120))).isEqualTo("+OK");
       Awaitility.await()
-          .until(
-              () ->
-                  redis
-                      .ask("EVAL", "for i = 1, 10000000 do end return 1", "1", hostile)
-                      .equals("1"));
+          .until(() ->
+              redis.ask("EVAL", "for i = 1, 10000000 do end return 1", "1", hostile).equals("1"));
       Awaitility.await()
-          .until(
-              () -> {
-                redis.ask("GET", hostile);
-                return page.locator(".busiest")
-                    .allTextContents()
-                    .toString()
-                    .contains("redis-0 / <img");
-              });
+          .until(() -> {
+            redis.ask("GET", hostile);
+            return page.locator(".busiest").allTextContents().toString().contains("redis-0 / <img");
+          });
     }
     assertThat(page.locator("[aria-labelledby=slow-title]")).containsText("redis-0 / <img");
     assertThat(page.locator("[aria-labelledby=slow-title]")).containsText("<b>www");
@@ -533,15 +525,14 @@ class WebConsoleIT {
 
   private static void awaitCompletion(String name) {
     Awaitility.await()
-        .until(
-            () ->
-                cluster
-                    .client(0)
-                    .get("/v1/cluster/backup/" + name)
-                    .json()
-                    .path("state")
-                    .asText()
-                    .equals("done"));
+        .until(() ->
+            cluster
+                .client(0)
+                .get("/v1/cluster/backup/" + name)
+                .json()
+                .path("state")
+                .asText()
+                .equals("done"));
   }
 
   private Locator row(String header) {

@@ -65,12 +65,11 @@ class ZonesIT {
     TestClient b = left.get(0).client();
     TestClient c = left.get(1).client();
     paths.parallelStream()
-        .forEach(
-            path -> {
-              assertThat(b.get(path).expect(200).text()).isEqualTo("before");
-              c.put(path, "after").expect(204);
-              assertThat(b.get(path).expect(200).text()).isEqualTo("after");
-            });
+        .forEach(path -> {
+          assertThat(b.get(path).expect(200).text()).isEqualTo("before");
+          c.put(path, "after").expect(204);
+          assertThat(b.get(path).expect(200).text()).isEqualTo("after");
+        });
   }
 
   private void start() throws IOException {

@@ -141,12 +141,11 @@ final class NodeCommand implements Callable<Integer> {
    */
   static boolean hasUnsafeLocale(Map<String, String> environment) {
     return Stream.of("LC_NUMERIC", "LC_MESSAGES")
-        .flatMap(
-            category ->
-                Stream.of("LC_ALL", category, "LANG")
-                    .map(name -> environment.getOrDefault(name, ""))
-                    .filter(locale -> !locale.isEmpty())
-                    .limit(1))
+        .flatMap(category ->
+            Stream.of("LC_ALL", category, "LANG")
+                .map(name -> environment.getOrDefault(name, ""))
+                .filter(locale -> !locale.isEmpty())
+                .limit(1))
         .anyMatch(locale -> !locale.matches("(C|POSIX|en_US)(\\..*)?"));
   }
 }

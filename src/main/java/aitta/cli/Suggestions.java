@@ -86,11 +86,10 @@ final class Suggestions {
         .or(() -> synonym(path + word))
         .map(meant -> meant.startsWith(path) ? meant.substring(path.length()) : "aitta " + meant)
         .or(() -> NearestName.nearest(word, known))
-        .or(
-            () ->
-                (topLevel.contains(word) ? Optional.of(word) : synonym(word))
-                    .filter(meant -> mayBeMisplaced)
-                    .map(meant -> "aitta " + meant));
+        .or(() ->
+            (topLevel.contains(word) ? Optional.of(word) : synonym(word))
+                .filter(meant -> mayBeMisplaced)
+                .map(meant -> "aitta " + meant));
   }
 
   private static Optional<String> synonym(String words) {

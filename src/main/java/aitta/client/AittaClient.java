@@ -185,16 +185,15 @@ public final class AittaClient implements KeyOperations, AutoCloseable {
     }
     FieldOptions options = FieldOptions.of(first.kind());
     Listing<Field> others =
-        new Listing<>(
-            cursor ->
-                caller
-                    .blocking()
-                    .send(
-                        options.after(cursor == null ? first.next() : cursor).call(object),
-                        (call, reply) -> {
-                          ReadResult.Fields page = ResultParser.toFields(call, reply);
-                          return new Listing.Page<>(page.fields(), page.next());
-                        }));
+        new Listing<>(cursor ->
+            caller
+                .blocking()
+                .send(
+                    options.after(cursor == null ? first.next() : cursor).call(object),
+                    (call, reply) -> {
+                      ReadResult.Fields page = ResultParser.toFields(call, reply);
+                      return new Listing.Page<>(page.fields(), page.next());
+                    }));
     return first.next() == null
         ? first.fields().stream()
         : Stream.concat(first.fields().stream(), StreamSupport.stream(others, false))

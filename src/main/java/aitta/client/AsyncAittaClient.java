@@ -102,10 +102,9 @@ public final class AsyncAittaClient {
    */
   public CompletionStage<ReadResult> update(
       Key key, Function<List<Value>, @Nullable Value> merge, ReadOptions read, WriteOptions write) {
-    return caller.start(
-        operation ->
-            new ReadMergeWrite(operation, key, found -> merge.apply(found.values()), read, write)
-                .update(1));
+    return caller.start(operation ->
+        new ReadMergeWrite(operation, key, found -> merge.apply(found.values()), read, write)
+            .update(1));
   }
 
   /** Updates a key with a function that sees deletes; see {@link AittaClient#updateVersions}. */
@@ -114,15 +113,10 @@ public final class AsyncAittaClient {
       Function<List<StoredVersion>, @Nullable Value> merge,
       ReadOptions read,
       WriteOptions write) {
-    return caller.start(
-        operation ->
-            new ReadMergeWrite(
-                    operation,
-                    key,
-                    found -> merge.apply(ReadMergeWrite.versionsOf(found)),
-                    read,
-                    write)
-                .update(1));
+    return caller.start(operation ->
+        new ReadMergeWrite(
+                operation, key, found -> merge.apply(ReadMergeWrite.versionsOf(found)), read, write)
+            .update(1));
   }
 
   /**
@@ -135,15 +129,10 @@ public final class AsyncAittaClient {
 
   public CompletionStage<WriteResult> compareAndUpdate(
       Key key, Function<List<Value>, @Nullable Value> change, WriteOptions write) {
-    return caller.start(
-        operation ->
-            new ReadMergeWrite(
-                    operation,
-                    key,
-                    found -> change.apply(found.values()),
-                    ReadOptions.DEFAULT,
-                    write)
-                .compareAndSet(1));
+    return caller.start(operation ->
+        new ReadMergeWrite(
+                operation, key, found -> change.apply(found.values()), ReadOptions.DEFAULT, write)
+            .compareAndSet(1));
   }
 
   /** Sends many operations in one request; see {@link AittaClient#batch}. */

@@ -64,10 +64,8 @@ final class BatchSender {
     return CompletionStages.composed(
         batch
             .send(call, pause, remainingTime().minus(pause))
-            .thenAccept(
-                reply ->
-                    recordResults(
-                        pending, BatchCodec.results(call, reply, sent), reply.isRepeated())),
+            .thenAccept(reply ->
+                recordResults(pending, BatchCodec.results(call, reply, sent), reply.isRepeated())),
         taken -> repeat(call, round, pending.size()),
         failure -> {
           if (round > 0 && failure instanceof IllegalStateException) {

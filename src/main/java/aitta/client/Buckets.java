@@ -68,16 +68,15 @@ public final class Buckets {
       TargetBuilder target, Class<P> type, Function<P, List<T>> entries, Function<P, String> next) {
     String first = target.with("limit", PAGE_SIZE).toString();
     return stream(
-        new Listing<T>(
-            cursor -> {
-              HttpCall call = HttpCall.read(cursor == null ? first : first + "&cursor=" + cursor);
-              return caller.send(
-                  call,
-                  (sent, reply) -> {
-                    P page = ResultParser.json(sent, reply, type);
-                    return new Listing.Page<>(entries.apply(page), next.apply(page));
-                  });
-            }));
+        new Listing<T>(cursor -> {
+          HttpCall call = HttpCall.read(cursor == null ? first : first + "&cursor=" + cursor);
+          return caller.send(
+              call,
+              (sent, reply) -> {
+                P page = ResultParser.json(sent, reply, type);
+                return new Listing.Page<>(entries.apply(page), next.apply(page));
+              });
+        }));
   }
 
   /** Returns the properties of a bucket, or the default properties if the bucket was never used. */
@@ -144,11 +143,10 @@ public final class Buckets {
 
   /** Creates a paginated listing of the keys of a bucket. */
   static Listing<ListedKey> listing(Caller caller, String bucket, ListOptions options) {
-    return new Listing<>(
-        cursor -> {
-          HttpCall call = options.call(bucket, cursor);
-          return caller.send(call, (sent, reply) -> ResultParser.toKeys(bucket, sent, reply));
-        });
+    return new Listing<>(cursor -> {
+      HttpCall call = options.call(bucket, cursor);
+      return caller.send(call, (sent, reply) -> ResultParser.toKeys(bucket, sent, reply));
+    });
   }
 
   /**

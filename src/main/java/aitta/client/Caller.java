@@ -56,16 +56,15 @@ record Caller(
 
   Caller withHeaders(Map<String, String> more) {
     Map<String, String> all = new LinkedHashMap<>(headers);
-    more.forEach(
-        (name, value) -> {
-          if (!ALLOWED_HEADER.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                "'"
-                    + name
-                    + "' is not a header name, or the client sets that header itself; use the options of the call or the builder");
-          }
-          all.put(name, Objects.requireNonNull(value, "the value of a header must not be null"));
-        });
+    more.forEach((name, value) -> {
+      if (!ALLOWED_HEADER.matcher(name).matches()) {
+        throw new IllegalArgumentException(
+            "'"
+                + name
+                + "' is not a header name, or the client sets that header itself; use the options of the call or the builder");
+      }
+      all.put(name, Objects.requireNonNull(value, "the value of a header must not be null"));
+    });
     return new Caller(dispatcher, token, all, listener, executor);
   }
 
@@ -82,17 +81,14 @@ record Caller(
     }
     Operation<T> operation = new Operation<>(this, all);
     body.apply(operation)
-        .whenComplete(
-            (result, failure) ->
-                operation.whenSettled(
-                    () -> {
-                      if (failure != null) {
-                        operation.completeExceptionally(failure);
-                      } else if (!operation.complete(result)
-                          && result instanceof HttpReply unwanted) {
-                        unwanted.discard();
-                      }
-                    }));
+        .whenComplete((result, failure) ->
+            operation.whenSettled(() -> {
+              if (failure != null) {
+                operation.completeExceptionally(failure);
+              } else if (!operation.complete(result) && result instanceof HttpReply unwanted) {
+                unwanted.discard();
+              }
+            }));
     return operation;
   }
 
@@ -101,9 +97,8 @@ record Caller(
   }
 
   <T> CompletableFuture<T> send(HttpCall call, BiFunction<HttpCall, HttpReply, T> parser) {
-    return start(
-        operation ->
-            operation.send(call, Duration.ZERO).thenApply(reply -> parser.apply(call, reply)));
+    return start(operation ->
+        operation.send(call, Duration.ZERO).thenApply(reply -> parser.apply(call, reply)));
   }
 
   /** Sends a request whose response is a JSON document. */

@@ -69,13 +69,12 @@ final class Operation<T> extends CompletableFuture<T> implements CompletionStage
       // The rejection alone would suggest that nothing was sent.
       return pending
           .result()
-          .exceptionallyCompose(
-              rejection ->
-                  failedFuture(
-                      new NoAnswerException(
-                          "stopped after an earlier write: " + rejection.getMessage(),
-                          true,
-                          rejection)));
+          .exceptionallyCompose(rejection ->
+              failedFuture(
+                  new NoAnswerException(
+                      "stopped after an earlier write: " + rejection.getMessage(),
+                      true,
+                      rejection)));
     }
     hasWritten |= !call.isRead();
     Executor executor =
@@ -133,12 +132,11 @@ final class Operation<T> extends CompletableFuture<T> implements CompletionStage
 
   private void offer(Runnable step) {
     (isOver ? dispatcher().callbacks() : caller.executor())
-        .execute(
-            () -> {
-              if (steps.remove(step)) {
-                step.run();
-              }
-            });
+        .execute(() -> {
+          if (steps.remove(step)) {
+            step.run();
+          }
+        });
   }
 
   private void stop() {

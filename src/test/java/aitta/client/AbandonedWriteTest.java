@@ -217,11 +217,10 @@ class AbandonedWriteTest extends ScriptedClientTestBase {
   }
 
   private void hangFirstWrite() {
-    node.script(
-        request ->
-            !request.method().equals("GET") && writes() == 1
-                ? ScriptedNode.neverRespond()
-                : serve(request));
+    node.script(request ->
+        !request.method().equals("GET") && writes() == 1
+            ? ScriptedNode.neverRespond()
+            : serve(request));
   }
 
   @Test
@@ -229,12 +228,11 @@ class AbandonedWriteTest extends ScriptedClientTestBase {
     hangFirstWrite();
     CompletableFuture<Thread> caller = new CompletableFuture<>();
     CompletableFuture<?> put =
-        inThread(
-            () -> {
-              caller.complete(Thread.currentThread());
-              assertThatThrownBy(() -> client.put(KEY, VALUE)).hasMessageContaining("interrupted");
-              assertThat(Thread.interrupted()).isTrue();
-            });
+        inThread(() -> {
+          caller.complete(Thread.currentThread());
+          assertThatThrownBy(() -> client.put(KEY, VALUE)).hasMessageContaining("interrupted");
+          assertThat(Thread.interrupted()).isTrue();
+        });
     await().until(() -> writes() == 1);
 
     caller.join().interrupt();

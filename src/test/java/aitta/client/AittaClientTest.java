@@ -286,11 +286,10 @@ class AittaClientTest {
 
   @Test
   void firstCallIsRetriedEvenIfItsFirstAttemptFailsSlowly() {
-    startWithManualClock(
-        number ->
-            number == 1
-                ? withMillisLeft(TestLimits.WAIT_MILLIS / 2, ScriptedResponse.DISCONNECT)
-                : WRITTEN);
+    startWithManualClock(number ->
+        number == 1
+            ? withMillisLeft(TestLimits.WAIT_MILLIS / 2, ScriptedResponse.DISCONNECT)
+            : WRITTEN);
     assertThat(client.put(KEY, Value.text("x"))).isEqualTo(new WriteResult("e1", "c1"));
   }
 
@@ -311,14 +310,13 @@ class AittaClientTest {
   @Test
   void explicitCallTimeoutOverridesAShorterClientDeadline() {
     node =
-        new ScriptedNode(
-            received -> {
-              if (!received.target().contains("timeout=")) {
-                return neverRespond();
-              }
-              LockSupport.parkNanos(Duration.ofMillis(400).toNanos());
-              return FOUND;
-            });
+        new ScriptedNode(received -> {
+          if (!received.target().contains("timeout=")) {
+            return neverRespond();
+          }
+          LockSupport.parkNanos(Duration.ofMillis(400).toNanos());
+          return FOUND;
+        });
     client = plain().node(node.url()).deadline(Duration.ofMillis(100)).build();
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(NoAnswerException.class);
     ReadOptions longTimeout = ReadOptions.DEFAULT.timeout(TestLimits.REQUEST);
@@ -328,11 +326,10 @@ class AittaClientTest {
   @Test
   void creationOfAStrongBucketOutlastsOnlyTheDefaultDeadline() {
     node =
-        new ScriptedNode(
-            received ->
-                nanos.getAndAdd(Duration.ofSeconds(10).toNanos()) == 0
-                    ? NO_QUORUM
-                    : ScriptedResponse.of(200).body("{\"consistency\":\"strong\"}"));
+        new ScriptedNode(received ->
+            nanos.getAndAdd(Duration.ofSeconds(10).toNanos()) == 0
+                ? NO_QUORUM
+                : ScriptedResponse.of(200).body("{\"consistency\":\"strong\"}"));
     ClientBuilder builder =
         AittaClient.builder()
             .followRing(false)
@@ -433,17 +430,16 @@ class AittaClientTest {
   void callFailsImmediatelyIfOnlyOneOfClientAndServerUsesTls() throws IOException {
     try (ServerSocket open = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
       Thread refusing =
-          new Thread(
-              () -> {
-                while (!open.isClosed()) {
-                  try (Socket socket = open.accept()) {
-                    socket.getInputStream().read(new byte[4096]);
-                    RawNode.send(socket.getOutputStream(), "HTTP/1.1 400 Bad Request\r\n\r\n");
-                  } catch (IOException e) {
-                    continue; // The client or the test closed the socket.
-                  }
-                }
-              });
+          new Thread(() -> {
+            while (!open.isClosed()) {
+              try (Socket socket = open.accept()) {
+                socket.getInputStream().read(new byte[4096]);
+                RawNode.send(socket.getOutputStream(), "HTTP/1.1 400 Bad Request\r\n\r\n");
+              } catch (IOException e) {
+                continue; // The client or the test closed the socket.
+              }
+            }
+          });
       refusing.start();
       String url = "https://127.0.0.1:" + open.getLocalPort();
       try (AittaClient secure = plain().node(url).deadline(Duration.ofHours(9)).build()) {
@@ -473,10 +469,9 @@ class AittaClientTest {
     node.script(received -> ScriptedResponse.of(301).with("Location", "http://127.0.0.1:1/"));
     assertThatThrownBy(() -> client.put(KEY, Value.text("x")))
         .isInstanceOf(BadAnswerException.class);
-    node.script(
-        received ->
-            ScriptedResponse.json(300, "{\"siblings\":[{\"lastModified\":\"?\"}]}")
-                .with("Aitta-Context", "c"));
+    node.script(received ->
+        ScriptedResponse.json(300, "{\"siblings\":[{\"lastModified\":\"?\"}]}")
+            .with("Aitta-Context", "c"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
     node.script(received -> FOUND.with("Last-Modified", "yesterday"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);

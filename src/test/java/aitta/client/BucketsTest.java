@@ -115,11 +115,10 @@ class BucketsTest {
   void failedListingCanBeResumedAfterTheLastKey() {
     fill(30);
     AtomicInteger pages = new AtomicInteger();
-    cluster.intercept(
-        request ->
-            request.target().contains("cursor=") && pages.incrementAndGet() > 1
-                ? ScriptedResponse.problem(400, "invalid-request")
-                : null);
+    cluster.intercept(request ->
+        request.target().contains("cursor=") && pages.incrementAndGet() > 1
+            ? ScriptedResponse.problem(400, "invalid-request")
+            : null);
     List<Key> seen = new ArrayList<>();
     ListOptions options = ListOptions.DEFAULT.pageSize(10);
     assertThatThrownBy(
@@ -209,11 +208,10 @@ class BucketsTest {
   @Test
   void mapWriteToAnEventuallyConsistentBucketIsReportedAsNotAppliedAfterABatchRetry() {
     AtomicInteger attempts = new AtomicInteger();
-    cluster.intercept(
-        request ->
-            request.path().equals("/v1/batch") && attempts.incrementAndGet() == 1
-                ? ScriptedResponse.DISCONNECT
-                : null);
+    cluster.intercept(request ->
+        request.path().equals("/v1/batch") && attempts.incrementAndGet() == 1
+            ? ScriptedResponse.DISCONNECT
+            : null);
     List<BatchResult> results =
         client.batch(List.of(BatchOperation.put(Key.of("b", "k").inMap("f"), Value.text("1"))));
     assertThat(attempts).hasValue(2);
@@ -225,11 +223,10 @@ class BucketsTest {
   @Test
   void onlyFailedBatchOperationsAreRetried() {
     AtomicInteger failures = new AtomicInteger();
-    cluster.intercept(
-        request ->
-            request.target().contains("fails") && failures.incrementAndGet() <= 3
-                ? ScriptedResponse.problem(503, "quorum-not-met")
-                : null);
+    cluster.intercept(request ->
+        request.target().contains("fails") && failures.incrementAndGet() <= 3
+            ? ScriptedResponse.problem(503, "quorum-not-met")
+            : null);
     List<BatchResult> results =
         client.batch(
             List.of(
@@ -305,11 +302,10 @@ class BucketsTest {
   /** Rejects the first {@code operations} operations on the key "busy" as overloaded. */
   private void refuse(int operations) {
     AtomicInteger request = new AtomicInteger();
-    cluster.intercept(
-        one ->
-            one.target().contains("busy") && request.incrementAndGet() <= operations
-                ? ScriptedResponse.problem(429, "overloaded")
-                : null);
+    cluster.intercept(one ->
+        one.target().contains("busy") && request.incrementAndGet() <= operations
+            ? ScriptedResponse.problem(429, "overloaded")
+            : null);
   }
 
   @Test
@@ -324,15 +320,12 @@ class BucketsTest {
   @Test
   void batchReturnsTheResultsOfItsFirstAttemptIfARetryGetsNoResponse() {
     AtomicInteger batches = new AtomicInteger();
-    cluster.intercept(
-        request -> {
-          if (request.path().equals("/v1/batch") && batches.incrementAndGet() > 1) {
-            return ScriptedResponse.DISCONNECT;
-          }
-          return request.target().contains("busy")
-              ? ScriptedResponse.problem(429, "overloaded")
-              : null;
-        });
+    cluster.intercept(request -> {
+      if (request.path().equals("/v1/batch") && batches.incrementAndGet() > 1) {
+        return ScriptedResponse.DISCONNECT;
+      }
+      return request.target().contains("busy") ? ScriptedResponse.problem(429, "overloaded") : null;
+    });
     WriteOptions asSibling = WriteOptions.DEFAULT.beside();
     List<BatchResult> results =
         client.batch(
@@ -352,20 +345,18 @@ class BucketsTest {
   @Test
   void wholeBatchIsRetriedOnlyIfAllOperationsAreSafeToRetry() {
     AtomicInteger cuts = new AtomicInteger();
-    cluster.intercept(
-        request ->
-            request.path().equals("/v1/batch") && cuts.incrementAndGet() == 1
-                ? ScriptedResponse.DISCONNECT
-                : null);
+    cluster.intercept(request ->
+        request.path().equals("/v1/batch") && cuts.incrementAndGet() == 1
+            ? ScriptedResponse.DISCONNECT
+            : null);
     client.batch(List.of(BatchOperation.put(Key.of("b", "k"), Value.text("1"))));
     cuts.set(0);
     WriteOptions absent = WriteOptions.DEFAULT.ifAbsent();
-    assertThatThrownBy(
-            () ->
-                client.batch(
-                    List.of(
-                        BatchOperation.get(Key.of("b", "k")),
-                        new BatchOperation.Put(Key.of("b", "k"), Value.text("1"), absent))))
+    assertThatThrownBy(() ->
+            client.batch(
+                List.of(
+                    BatchOperation.get(Key.of("b", "k")),
+                    new BatchOperation.Put(Key.of("b", "k"), Value.text("1"), absent))))
         .isInstanceOf(NoAnswerException.class);
     assertThatThrownBy(
             () -> client.batch(Collections.nCopies(1001, BatchOperation.get(Key.of("b", "k")))))

@@ -151,14 +151,13 @@ class CancellationTest extends ScriptedClientTestBase {
   @Test
   void updateThatIsInterruptedDuringItsMergeWritesNothing() {
     AittaClient client = open(builder());
-    assertThatThrownBy(
-            () ->
-                client.update(
-                    KEY,
-                    values -> {
-                      Thread.currentThread().interrupt();
-                      return VALUE;
-                    }))
+    assertThatThrownBy(() ->
+            client.update(
+                KEY,
+                values -> {
+                  Thread.currentThread().interrupt();
+                  return VALUE;
+                }))
         .isInstanceOfSatisfying(
             NoAnswerException.class, failure -> assertThat(failure.mayHaveTakenEffect()).isFalse());
     assertThat(Thread.interrupted()).isTrue();

@@ -46,16 +46,15 @@ class ClientThreadsTest extends ScriptedClientTestBase {
   void clientOwnsAFewNamedThreadsUntilItIsClosed() throws Exception {
     ThreadGroup group = new ThreadGroup("program");
     FutureTask<AittaClient> program =
-        new FutureTask<>(
-            () -> {
-              AittaClient client = open(builder().maxInFlight(32));
-              CompletableFuture.allOf(
-                      Stream.generate(() -> client.async().get(KEY).toCompletableFuture())
-                          .limit(500)
-                          .toArray(CompletableFuture<?>[]::new))
-                  .join();
-              return client;
-            });
+        new FutureTask<>(() -> {
+          AittaClient client = open(builder().maxInFlight(32));
+          CompletableFuture.allOf(
+                  Stream.generate(() -> client.async().get(KEY).toCompletableFuture())
+                      .limit(500)
+                      .toArray(CompletableFuture<?>[]::new))
+              .join();
+          return client;
+        });
     Thread main = new Thread(group, program);
     main.start();
     main.join();
@@ -104,11 +103,10 @@ class ClientThreadsTest extends ScriptedClientTestBase {
 
   private void blockCallbacks(AittaClient client, int count) {
     Semaphore responses = new Semaphore(0);
-    node.script(
-        request -> {
-          responses.acquireUninterruptibly();
-          return FOUND;
-        });
+    node.script(request -> {
+      responses.acquireUninterruptibly();
+      return FOUND;
+    });
     for (int i = 0; i < count; i++) {
       client.async().get(KEY).thenRun(blocker::acquireUninterruptibly);
     }
@@ -120,21 +118,19 @@ class ClientThreadsTest extends ScriptedClientTestBase {
   @Test
   void callbackMayCallAndCloseItsClientEvenWithADirectExecutor() {
     AittaClient client = open(builder().executor(Runnable::run));
-    node.script(
-        request -> {
-          blocker.acquireUninterruptibly();
-          return FOUND;
-        });
+    node.script(request -> {
+      blocker.acquireUninterruptibly();
+      return FOUND;
+    });
     CompletionStage<ReadResult> nested =
         client
             .async()
             .get(KEY)
-            .thenApply(
-                found -> {
-                  try (client) {
-                    return client.get(KEY);
-                  }
-                });
+            .thenApply(found -> {
+              try (client) {
+                return client.get(KEY);
+              }
+            });
     unblock();
     assertThat(nested.toCompletableFuture().join().single()).contains(VALUE);
   }
@@ -146,11 +142,10 @@ class ClientThreadsTest extends ScriptedClientTestBase {
     Thread.currentThread().setContextClassLoader(application);
     AittaClient client = open(builder());
     Thread.currentThread().setContextClassLoader(usual);
-    node.script(
-        request -> {
-          blocker.acquireUninterruptibly();
-          return FOUND;
-        });
+    node.script(request -> {
+      blocker.acquireUninterruptibly();
+      return FOUND;
+    });
 
     CompletionStage<ClassLoader> used =
         client.async().get(KEY).thenApply(found -> Thread.currentThread().getContextClassLoader());
@@ -164,10 +159,9 @@ class ClientThreadsTest extends ScriptedClientTestBase {
     AittaClient client =
         open(
             builder()
-                .executor(
-                    task -> {
-                      throw new RejectedExecutionException();
-                    })
+                .executor(task -> {
+                  throw new RejectedExecutionException();
+                })
                 .listener(
                     new ClientListener() {
                       @Override
@@ -193,23 +187,21 @@ class ClientThreadsTest extends ScriptedClientTestBase {
   @Test
   void updateThatIsClosedAfterItsFirstWriteMayHaveTakenEffect() {
     String siblings = "{\"context\":\"c\",\"siblings\":[{\"value\":\"\"},{\"value\":\"AA==\"}]}";
-    node.script(
-        request ->
-            request.method().equals("GET")
-                ? FOUND
-                : ScriptedNode.ScriptedResponse.json(300, siblings).with("Aitta-Context", "c"));
+    node.script(request ->
+        request.method().equals("GET")
+            ? FOUND
+            : ScriptedNode.ScriptedResponse.json(300, siblings).with("Aitta-Context", "c"));
     AittaClient client = open(builder());
 
-    assertThatThrownBy(
-            () ->
-                client.update(
-                    KEY,
-                    values -> {
-                      if (values.size() > 1) {
-                        client.close();
-                      }
-                      return VALUE;
-                    }))
+    assertThatThrownBy(() ->
+            client.update(
+                KEY,
+                values -> {
+                  if (values.size() > 1) {
+                    client.close();
+                  }
+                  return VALUE;
+                }))
         .isInstanceOfSatisfying(
             NoAnswerException.class, failure -> assertThat(failure.mayHaveTakenEffect()).isTrue());
   }

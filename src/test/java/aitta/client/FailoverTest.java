@@ -36,25 +36,23 @@ class FailoverTest extends ScriptedClientTestBase {
   private void hangOnce(Consumer<ScriptedNode> onHang) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     for (ScriptedNode one : List.of(node, other)) {
-      one.script(
-          request -> {
-            if (!isFirst.getAndSet(false)) {
-              return serve(request);
-            }
-            onHang.accept(one);
-            return ScriptedNode.neverRespond();
-          });
+      one.script(request -> {
+        if (!isFirst.getAndSet(false)) {
+          return serve(request);
+        }
+        onHang.accept(one);
+        return ScriptedNode.neverRespond();
+      });
     }
   }
 
   @Test
   void silentNodeGetsNoCallUntilItPassesAProbe() {
     Semaphore link = new Semaphore(0);
-    other.health(
-        () -> {
-          link.acquireUninterruptibly();
-          return FOUND;
-        });
+    other.health(() -> {
+      link.acquireUninterruptibly();
+      return FOUND;
+    });
     List<AittaClient> clients = Stream.generate(() -> open(withOther())).limit(9).toList();
 
     clients.forEach(client -> client.put(KEY, VALUE));
@@ -117,14 +115,13 @@ class FailoverTest extends ScriptedClientTestBase {
     Semaphore response = new Semaphore(0);
     AtomicBoolean isFirst = new AtomicBoolean(true);
     for (ScriptedNode one : List.of(node, other)) {
-      one.script(
-          request -> {
-            if (!isFirst.getAndSet(false)) {
-              return OVERLOADED;
-            }
-            response.acquireUninterruptibly();
-            return FOUND;
-          });
+      one.script(request -> {
+        if (!isFirst.getAndSet(false)) {
+          return OVERLOADED;
+        }
+        response.acquireUninterruptibly();
+        return FOUND;
+      });
     }
     CompletionStage<ReadResult> read = client.async().get(KEY);
     await().until(() -> node.requests().size() + other.requests().size() > 1);
@@ -192,17 +189,15 @@ class FailoverTest extends ScriptedClientTestBase {
         call -> assertThatThrownBy(call::join).hasCauseInstanceOf(RefusedException.class));
     assertThat(node.requests()).hasSize(200 + 100);
 
-    node.script(
-        request ->
-            ScriptedResponse.json(
-                200,
-                "{\"results\":[{\"status\":429,\"problem\":{\"type\":\"/problems/overloaded\",\"status\":429}}]}"));
+    node.script(request ->
+        ScriptedResponse.json(
+            200,
+            "{\"results\":[{\"status\":429,\"problem\":{\"type\":\"/problems/overloaded\",\"status\":429}}]}"));
     client.batch(List.of(BatchOperation.get(KEY)));
     assertThat(node.requests()).hasSize(301);
 
-    node.script(
-        request ->
-            node.requests().size() > 310 && node.requests().size() % 2 == 1 ? OVERLOADED : FOUND);
+    node.script(request ->
+        node.requests().size() > 310 && node.requests().size() % 2 == 1 ? OVERLOADED : FOUND);
     for (int i = 0; i < 12; i++) {
       assertThat(client.get(KEY).single()).contains(VALUE);
     }

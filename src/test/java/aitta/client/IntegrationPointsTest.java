@@ -55,11 +55,10 @@ class IntegrationPointsTest extends ScriptedClientTestBase {
 
   @Test
   void feedReconnectsWithTheCurrentToken() {
-    node.script(
-        request ->
-            ScriptedResponse.of(200)
-                .with("Content-Type", "application/x-ndjson")
-                .body("{\"cursor\":\"c\"}\n"));
+    node.script(request ->
+        ScriptedResponse.of(200)
+            .with("Content-Type", "application/x-ndjson")
+            .body("{\"cursor\":\"c\"}\n"));
     Iterator<String> tokens = List.of("old", "new").iterator();
 
     try (Changes changes = open(builder().tokenSupplier(tokens::next)).changes("b")) {
@@ -126,22 +125,20 @@ class IntegrationPointsTest extends ScriptedClientTestBase {
         Stream.of("aitta.client", "org.apache.hc")
             .map(name -> (Logger) LoggerFactory.getLogger(name))
             .toList();
-    loggers.forEach(
-        logger -> {
-          logger.setLevel(Level.DEBUG);
-          logger.setAdditive(false);
-          logger.addAppender(log);
-        });
+    loggers.forEach(logger -> {
+      logger.setLevel(Level.DEBUG);
+      logger.setAdditive(false);
+      logger.addAppender(log);
+    });
     node.script(request -> node.requests().size() == 1 ? OVERLOADED : serve(request));
     try {
       open(builder().token("secret")).put(KEY, Value.text("secret"));
     } finally {
-      loggers.forEach(
-          logger -> {
-            logger.setLevel(null);
-            logger.setAdditive(true);
-            logger.detachAppender(log);
-          });
+      loggers.forEach(logger -> {
+        logger.setLevel(null);
+        logger.setAdditive(true);
+        logger.detachAppender(log);
+      });
     }
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)

@@ -59,13 +59,12 @@ class KeyStreamReaderTest {
   @Test
   void parsesEachLineAsAKey() {
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out);
-                  RawNode.send(out, RawNode.chunk(key("a%2F") + "\n{\"key\":"));
-                  RawNode.send(out, RawNode.chunk("\"b\",\"etag\":\"e\",\"size\":3}\n"));
-                  end(out);
-                });
+            new RawNode((number, out) -> {
+              begin(out);
+              RawNode.send(out, RawNode.chunk(key("a%2F") + "\n{\"key\":"));
+              RawNode.send(out, RawNode.chunk("\"b\",\"etag\":\"e\",\"size\":3}\n"));
+              end(out);
+            });
         AittaClient client = node.client(MAX)) {
       ListOptions options =
           ListOptions.DEFAULT
@@ -83,20 +82,19 @@ class KeyStreamReaderTest {
   @Test
   void interruptedStreamResumesAfterTheLastKey() {
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out);
-                  if (number == 0) {
-                    lines(out, key("a"), key("b"));
-                    RawNode.breakOff(out);
-                  } else if (number == 1) {
-                    lines(out, key("c"));
-                    RawNode.breakOff(out);
-                  } else {
-                    lines(out, key("d"));
-                    end(out);
-                  }
-                });
+            new RawNode((number, out) -> {
+              begin(out);
+              if (number == 0) {
+                lines(out, key("a"), key("b"));
+                RawNode.breakOff(out);
+              } else if (number == 1) {
+                lines(out, key("c"));
+                RawNode.breakOff(out);
+              } else {
+                lines(out, key("d"));
+                end(out);
+              }
+            });
         AittaClient client = node.client(MAX)) {
       assertThat(read(client, ListOptions.DEFAULT)).containsExactly("a", "b", "c", "d");
       assertThat(node.requestLines())
@@ -117,11 +115,9 @@ class KeyStreamReaderTest {
     try (RawNode node = new RawNode((number, out) -> begin(out));
         AittaClient client = node.client(MAX)) {
       List<CompletableFuture<List<String>>> listings =
-          Stream.generate(
-                  () ->
-                      CompletableFuture.supplyAsync(
-                          () -> read(client, ListOptions.DEFAULT),
-                          task -> new Thread(task).start()))
+          Stream.generate(() ->
+                  CompletableFuture.supplyAsync(
+                      () -> read(client, ListOptions.DEFAULT), task -> new Thread(task).start()))
               .limit(40)
               .toList();
       for (CompletableFuture<List<String>> listing : listings) {
@@ -135,14 +131,13 @@ class KeyStreamReaderTest {
   @Test
   void keyListingFailsAfterRepeatedDisconnectsThatDeliverNoNewKey() {
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out);
-                  if (number == 0) {
-                    lines(out, key("a"));
-                    RawNode.breakOff(out);
-                  }
-                });
+            new RawNode((number, out) -> {
+              begin(out);
+              if (number == 0) {
+                lines(out, key("a"));
+                RawNode.breakOff(out);
+              }
+            });
         AittaClient client = node.client(MAX)) {
       Iterator<ListedKey> keys = client.buckets().scan("b", ListOptions.DEFAULT).iterator();
       assertThat(keys.next().key().encodedName()).isEqualTo("a");
@@ -160,11 +155,10 @@ class KeyStreamReaderTest {
       for (String key : List.of("a", "b", "c")) {
         client.put(Key.of("b", key), Value.text("x"));
       }
-      cluster.intercept(
-          request ->
-              "application/x-ndjson".equals(request.header("Accept"))
-                  ? ScriptedNode.ScriptedResponse.problem(426, "upgrade-required")
-                  : null);
+      cluster.intercept(request ->
+          "application/x-ndjson".equals(request.header("Accept"))
+              ? ScriptedNode.ScriptedResponse.problem(426, "upgrade-required")
+              : null);
       ListOptions options = ListOptions.DEFAULT.pageSize(2).after(new byte[] {'a'});
       assertThat(read(client, options)).containsExactly("b", "c");
       assertThat(read(client, ListOptions.DEFAULT.pageSize(2))).containsExactly("a", "b", "c");
@@ -176,14 +170,13 @@ class KeyStreamReaderTest {
     AtomicInteger sent = new AtomicInteger();
     String thousand = (key("k".repeat(90)) + "\n").repeat(1000);
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out);
-                  for (int i = 0; i < 100_000; i++) { // Ten gigabytes in total.
-                    RawNode.send(out, RawNode.chunk(thousand));
-                    sent.incrementAndGet();
-                  }
-                });
+            new RawNode((number, out) -> {
+              begin(out);
+              for (int i = 0; i < 100_000; i++) { // Ten gigabytes in total.
+                RawNode.send(out, RawNode.chunk(thousand));
+                sent.incrementAndGet();
+              }
+            });
         AittaClient client = node.client(MAX);
         Stream<ListedKey> keys = client.buckets().scan("b", ListOptions.DEFAULT)) {
       Iterator<ListedKey> iterator = keys.iterator();
@@ -204,12 +197,11 @@ class KeyStreamReaderTest {
         List.of("{}", "{\"key\":\"%\"}", "nonsense", "x".repeat(MAX + 1), key("a") + "\n" + "[");
     for (String body : bodies) {
       try (RawNode node =
-              new RawNode(
-                  (number, out) -> {
-                    begin(out);
-                    RawNode.send(out, RawNode.chunk(body + "\n"));
-                    end(out);
-                  });
+              new RawNode((number, out) -> {
+                begin(out);
+                RawNode.send(out, RawNode.chunk(body + "\n"));
+                end(out);
+              });
           AittaClient client = node.client(MAX)) {
         assertThatThrownBy(() -> read(client, ListOptions.DEFAULT))
             .isInstanceOf(AittaException.class);

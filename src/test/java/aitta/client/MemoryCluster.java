@@ -249,10 +249,9 @@ public final class MemoryCluster implements AutoCloseable {
       store
           .bucket(bucket)
           .keySet()
-          .removeIf(
-              key ->
-                  key.length >= prefix.length
-                      && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length));
+          .removeIf(key ->
+              key.length >= prefix.length
+                  && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length));
     }
     return ScriptedResponse.of(202).with("Location", "/v1/buckets/" + bucket + "/deletions/1");
   }
@@ -277,12 +276,11 @@ public final class MemoryCluster implements AutoCloseable {
             "context", "aitta-context",
             "ifMatch", "if-match",
             "ifNoneMatch", "if-none-match");
-    fields.forEach(
-        (field, header) -> {
-          if (operation.has(field)) {
-            headers.put(header, operation.path(field).asText());
-          }
-        });
+    fields.forEach((field, header) -> {
+      if (operation.has(field)) {
+        headers.put(header, operation.path(field).asText());
+      }
+    });
     Map<String, String> query =
         operation.has("ttl") ? Map.of("ttl", operation.path("ttl").asText()) : Map.of();
     byte[] value = Base64.getDecoder().decode(operation.path("value").asText(""));

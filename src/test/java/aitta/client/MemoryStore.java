@@ -174,11 +174,10 @@ final class MemoryStore {
     if (sibling == null && cell.versions.size() > 1) {
       String body =
           cell.versions.stream()
-              .map(
-                  version -> {
-                    ObjectNode json = version.json();
-                    return version.value() == null ? json : json.put("value", version.value());
-                  })
+              .map(version -> {
+                ObjectNode json = version.json();
+                return version.value() == null ? json : json.put("value", version.value());
+              })
               .map(ObjectNode::toString)
               .collect(Collectors.joining(",", "{\"siblings\":[", "]}"));
       return ScriptedResponse.json(300, body)

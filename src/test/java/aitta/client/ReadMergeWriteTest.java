@@ -100,13 +100,12 @@ class ReadMergeWriteTest {
   @Test
   void updateMergesAConcurrentWriteThatLandsBetweenItsReadAndItsWrite() {
     AtomicInteger writes = new AtomicInteger();
-    cluster.intercept(
-        request -> {
-          if (request.method().equals("PUT") && writes.incrementAndGet() == 1) {
-            client.put(KEY, Value.text("other"), WriteOptions.DEFAULT.beside());
-          }
-          return null;
-        });
+    cluster.intercept(request -> {
+      if (request.method().equals("PUT") && writes.incrementAndGet() == 1) {
+        client.put(KEY, Value.text("other"), WriteOptions.DEFAULT.beside());
+      }
+      return null;
+    });
     ReadResult now = client.update(KEY, adding("mine"));
     assertThat(now.single().map(Value::asText)).contains("mine\nother");
     assertThat(writes).hasValue(3);
@@ -115,14 +114,13 @@ class ReadMergeWriteTest {
   @Test
   void updateReturnsSiblingsIfConcurrentWritesNeverStop() {
     AtomicInteger others = new AtomicInteger();
-    cluster.intercept(
-        request -> {
-          if (request.target().contains("return=body")) {
-            others.incrementAndGet();
-            client.put(KEY, Value.text("o" + others), WriteOptions.DEFAULT.beside());
-          }
-          return null;
-        });
+    cluster.intercept(request -> {
+      if (request.target().contains("return=body")) {
+        others.incrementAndGet();
+        client.put(KEY, Value.text("o" + others), WriteOptions.DEFAULT.beside());
+      }
+      return null;
+    });
     ReadResult now = client.update(KEY, adding("mine"));
     assertThat(now).isInstanceOf(ReadResult.Siblings.class);
     assertThat(others).hasValue(8);
@@ -131,11 +129,10 @@ class ReadMergeWriteTest {
   @Test
   void updateReadsAgainAfterATooManySiblingsError() {
     AtomicInteger refused = new AtomicInteger();
-    cluster.intercept(
-        request ->
-            request.method().equals("PUT") && refused.incrementAndGet() <= 2
-                ? ScriptedResponse.problem(409, "too-many-siblings")
-                : null);
+    cluster.intercept(request ->
+        request.method().equals("PUT") && refused.incrementAndGet() <= 2
+            ? ScriptedResponse.problem(409, "too-many-siblings")
+            : null);
     assertThat(client.update(KEY, adding("a")).single()).isPresent();
     assertThat(cluster.requests("GET /v1/buckets")).hasSize(3);
   }
@@ -149,13 +146,12 @@ class ReadMergeWriteTest {
 
   @Test
   void exceptionsFromTheMergeFunctionReachTheCaller() {
-    assertThatThrownBy(
-            () ->
-                client.update(
-                    KEY,
-                    versions -> {
-                      throw new ArithmeticException("mine");
-                    }))
+    assertThatThrownBy(() ->
+            client.update(
+                KEY,
+                versions -> {
+                  throw new ArithmeticException("mine");
+                }))
         .isInstanceOf(ArithmeticException.class)
         .hasMessage("mine");
     cluster.intercept(request -> ScriptedResponse.problem(400, "invalid-request"));
@@ -194,11 +190,8 @@ class ReadMergeWriteTest {
 
   @Test
   void compareAndUpdateIsNotRetriedIfItMayHaveTakenEffect() {
-    cluster.intercept(
-        request ->
-            request.method().equals("PUT")
-                ? ScriptedResponse.problem(503, "quorum-not-met")
-                : null);
+    cluster.intercept(request ->
+        request.method().equals("PUT") ? ScriptedResponse.problem(503, "quorum-not-met") : null);
     assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("1")))
         .isInstanceOfSatisfying(
             QuorumNotMetException.class, e -> assertThat(e.mayHaveTakenEffect()).isTrue());
@@ -207,11 +200,10 @@ class ReadMergeWriteTest {
 
   @Test
   void compareAndUpdateGivesUpAfterTooManyConflicts() {
-    cluster.intercept(
-        request ->
-            request.method().equals("PUT")
-                ? ScriptedResponse.problem(412, "precondition-failed")
-                : null);
+    cluster.intercept(request ->
+        request.method().equals("PUT")
+            ? ScriptedResponse.problem(412, "precondition-failed")
+            : null);
     assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("1")))
         .isInstanceOf(PreconditionFailedException.class);
     assertThat(cluster.requests("PUT")).hasSize(32);

@@ -32,11 +32,10 @@ class RingAwareTest {
     cluster.createStrong("b");
     int known = cluster.requests("GET /v1/cluster/ring").size();
     await()
-        .until(
-            () -> {
-              client.get(Key.of("b", "warm-up"));
-              return cluster.requests("GET /v1/cluster/ring").size() > known;
-            });
+        .until(() -> {
+          client.get(Key.of("b", "warm-up"));
+          return cluster.requests("GET /v1/cluster/ring").size() > known;
+        });
     await().until(() -> countMisdirected() == 0);
   }
 
@@ -71,13 +70,11 @@ class RingAwareTest {
       int node = n;
       assertThat(cluster.node(n).requests())
           .filteredOn(request -> request.path().matches(".*/k[0-9]+"))
-          .allSatisfy(
-              request -> {
-                Key key =
-                    Key.of("b", request.path().substring(request.path().lastIndexOf('/') + 1));
-                int distance = Math.floorMod(node - cluster.firstOwner(key), 5);
-                assertThat(distance).as("of %s", key).isLessThan(3);
-              })
+          .allSatisfy(request -> {
+            Key key = Key.of("b", request.path().substring(request.path().lastIndexOf('/') + 1));
+            int distance = Math.floorMod(node - cluster.firstOwner(key), 5);
+            assertThat(distance).as("of %s", key).isLessThan(3);
+          })
           .isNotEmpty();
     }
   }
@@ -130,33 +127,30 @@ class RingAwareTest {
     for (ScriptedNode current : List.of(cluster.node(1), cluster.node(2))) {
       cluster.advertise(i -> current.address());
       await()
-          .until(
-              () -> {
-                client.put(Key.of("b", "k"), Value.text("x"));
-                return current.lines().stream().anyMatch(line -> line.startsWith("PUT"));
-              });
+          .until(() -> {
+            client.put(Key.of("b", "k"), Value.text("x"));
+            return current.lines().stream().anyMatch(line -> line.startsWith("PUT"));
+          });
       current.close();
     }
   }
 
   @Test
   void clientWorksEvenIfItCannotFetchTheRing() {
-    cluster.intercept(
-        request ->
-            request.path().startsWith("/v1/cluster")
-                ? ScriptedResponse.problem(403, "forbidden")
-                : null);
+    cluster.intercept(request ->
+        request.path().startsWith("/v1/cluster")
+            ? ScriptedResponse.problem(403, "forbidden")
+            : null);
     for (int i = 0; i < 10; i++) {
       client.put(Key.of("b", "k" + i), Value.text("x"));
     }
     assertThat(cluster.node(0).requests())
         .filteredOn(request -> request.method().equals("PUT"))
         .hasSize(10);
-    cluster.intercept(
-        request ->
-            request.path().startsWith("/v1/cluster")
-                ? ScriptedResponse.json(200, "{\"nodes\":7}")
-                : null);
+    cluster.intercept(request ->
+        request.path().startsWith("/v1/cluster")
+            ? ScriptedResponse.json(200, "{\"nodes\":7}")
+            : null);
     for (int i = 0; i < 10; i++) {
       client.put(Key.of("b", "k" + i), Value.text("x"));
     }
@@ -178,21 +172,20 @@ class RingAwareTest {
     CountDownLatch hold = new CountDownLatch(1);
     List<Integer> most = new ArrayList<>();
     int[] now = {0};
-    cluster.intercept(
-        request -> {
-          synchronized (now) {
-            most.add(++now[0]);
-          }
-          try {
-            hold.await();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-          synchronized (now) {
-            now[0]--;
-          }
-          return null;
-        });
+    cluster.intercept(request -> {
+      synchronized (now) {
+        most.add(++now[0]);
+      }
+      try {
+        hold.await();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      synchronized (now) {
+        now[0]--;
+      }
+      return null;
+    });
     client =
         TestClients.builder()
             .node(cluster.node(0).url())
@@ -221,11 +214,10 @@ class RingAwareTest {
       List<ScriptedNode> strangers = List.of(other.node(0), program, broken);
       cluster.advertise(i -> strangers.get(i % 3).address());
       await()
-          .until(
-              () -> {
-                client.put(Key.of("b", "k"), Value.text("x"));
-                return strangers.stream().allMatch(node -> node.requests().size() > 2);
-              });
+          .until(() -> {
+            client.put(Key.of("b", "k"), Value.text("x"));
+            return strangers.stream().allMatch(node -> node.requests().size() > 2);
+          });
       strangers.forEach(node -> assertThat(node.lines()).containsOnly("GET /v1/cluster/ring"));
     }
   }
@@ -236,11 +228,10 @@ class RingAwareTest {
     String id = client.cluster().ring().id();
     Key key = Key.of("b", "key-0");
     ScriptedNode reused = cluster.node(cluster.firstOwner(key));
-    reused.script(
-        request ->
-            id.equals(request.header("Aitta-Cluster"))
-                ? ScriptedResponse.problem(421, "wrong-cluster")
-                : ScriptedResponse.of(204));
+    reused.script(request ->
+        id.equals(request.header("Aitta-Cluster"))
+            ? ScriptedResponse.problem(421, "wrong-cluster")
+            : ScriptedResponse.of(204));
     client.put(key, Value.text("ours"), CONDITIONAL);
     assertThat(client.get(key).single()).contains(Value.text("ours"));
   }

@@ -112,12 +112,11 @@ public final class ScriptedNode implements AutoCloseable {
   /** Creates a node that returns these responses in order and then repeats the last one. */
   public static ScriptedNode answering(ScriptedResponse... responses) {
     int[] at = {0};
-    return new ScriptedNode(
-        ignored -> {
-          synchronized (at) {
-            return responses[Math.min(at[0]++, responses.length - 1)];
-          }
-        });
+    return new ScriptedNode(ignored -> {
+      synchronized (at) {
+        return responses[Math.min(at[0]++, responses.length - 1)];
+      }
+    });
   }
 
   public void script(Function<RecordedRequest, ScriptedResponse> other) {

@@ -24,11 +24,8 @@ class ValuesTest extends ScriptedClientTestBase {
   private final AittaClient client = open(builder());
 
   private void readsReturn(ScriptedResponse response) {
-    node.script(
-        request ->
-            request.method().equals("PUT")
-                ? serve(request)
-                : response.with("Aitta-Context", "both"));
+    node.script(request ->
+        request.method().equals("PUT") ? serve(request) : response.with("Aitta-Context", "both"));
   }
 
   private RecordedRequest lastRequest() {

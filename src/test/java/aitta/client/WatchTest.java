@@ -104,11 +104,10 @@ class WatchTest {
   @Test
   void changeFeedDeliversEventsForValuesSiblingsDeletionsAndCursors() {
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out, cursor("c1"), "", "{\"key\":\"a%2Fb\",\"size\":1,\"value\":\"eA==\"}");
-                  hold();
-                });
+            new RawNode((number, out) -> {
+              begin(out, cursor("c1"), "", "{\"key\":\"a%2Fb\",\"size\":1,\"value\":\"eA==\"}");
+              hold();
+            });
         AittaClient client = node.client(MAX)) {
       WatchOptions options =
           WatchOptions.DEFAULT
@@ -147,21 +146,20 @@ class WatchTest {
   @Test
   void resumesFromTheLastCursorAfterTheConnectionBreaksOrCloses() {
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  if (number == 0) {
-                    begin(out, cursor("c1"), change("a"), cursor("c2"), change("b"));
-                    RawNode.breakOff(out);
-                  } else if (number == 1) {
-                    begin(out, change("b"), cursor("c3"));
-                    end(out);
-                  } else if (number == 2) {
-                    refuse(out, 503, "quorum-not-met");
-                  } else {
-                    begin(out, change("c"));
-                    hold();
-                  }
-                });
+            new RawNode((number, out) -> {
+              if (number == 0) {
+                begin(out, cursor("c1"), change("a"), cursor("c2"), change("b"));
+                RawNode.breakOff(out);
+              } else if (number == 1) {
+                begin(out, change("b"), cursor("c3"));
+                end(out);
+              } else if (number == 2) {
+                refuse(out, 503, "quorum-not-met");
+              } else {
+                begin(out, change("c"));
+                hold();
+              }
+            });
         AittaClient client = node.client(MAX);
         Changes changes = client.changes("b")) {
       assertThat(next(changes, 7)).containsExactly("c1", "a", "c2", "b", "b", "c3", "c");
@@ -174,24 +172,22 @@ class WatchTest {
   void changeFeedFailsOverToAnotherNodeWhenItsNodeStops() {
     CountDownLatch isRead = new CountDownLatch(1);
     RawNode first =
-        new RawNode(
-            (number, out) -> {
-              begin(out, cursor("c1"), change("a"));
-              RawNode.breakOff(out);
-              try {
-                isRead.await();
-              } catch (InterruptedException e) {
-                return; // The node is shutting down.
-              }
-            });
+        new RawNode((number, out) -> {
+          begin(out, cursor("c1"), change("a"));
+          RawNode.breakOff(out);
+          try {
+            isRead.await();
+          } catch (InterruptedException e) {
+            return; // The node is shutting down.
+          }
+        });
     try (first;
         RawNode second =
-            new RawNode(
-                (number, out) -> {
-                  begin(out, cursor("c2"), change("b"));
-                  RawNode.breakOff(out);
-                  hold();
-                })) {
+            new RawNode((number, out) -> {
+              begin(out, cursor("c2"), change("b"));
+              RawNode.breakOff(out);
+              hold();
+            })) {
       AittaClient both =
           TestClients.builder().node(first.url()).node(second.url()).followRing(false).build();
       try (both;
@@ -209,17 +205,15 @@ class WatchTest {
   @Test
   void changeFeedLeavesANodeThatStopsServingAlthoughItsConnectionWorks() {
     try (RawNode first =
-            new RawNode(
-                (number, out) -> {
-                  begin(out, cursor("c1"));
-                  hold();
-                });
+            new RawNode((number, out) -> {
+              begin(out, cursor("c1"));
+              hold();
+            });
         RawNode second =
-            new RawNode(
-                (number, out) -> {
-                  begin(out, change("a"));
-                  hold();
-                });
+            new RawNode((number, out) -> {
+              begin(out, change("a"));
+              hold();
+            });
         AittaClient client =
             TestClients.builder()
                 .node(first.url())
@@ -243,17 +237,16 @@ class WatchTest {
   void closedFeedsFreeTheirConnections() {
     AtomicInteger closed = new AtomicInteger();
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  try {
-                    begin(out, cursor("c1"));
-                    while (true) {
-                      RawNode.send(out, RawNode.chunk("\n".repeat(10_000)));
-                    }
-                  } finally {
-                    closed.incrementAndGet();
-                  }
-                });
+            new RawNode((number, out) -> {
+              try {
+                begin(out, cursor("c1"));
+                while (true) {
+                  RawNode.send(out, RawNode.chunk("\n".repeat(10_000)));
+                }
+              } finally {
+                closed.incrementAndGet();
+              }
+            });
         AittaClient client = node.client(MAX)) {
       for (int i = 0; i < 20; i++) {
         try (Changes changes = client.changes("b")) {
@@ -268,17 +261,15 @@ class WatchTest {
   void changeFeedReconnectsAfterTheIdleTimeout() {
     AtomicLong nanos = new AtomicLong();
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out, cursor("c" + number));
-                  hold();
-                });
+            new RawNode((number, out) -> {
+              begin(out, cursor("c" + number));
+              hold();
+            });
         AittaClient client =
             TestClients.builder().node(node.url()).followRing(false).clock(nanos::get).build();
         Changes changes =
-            new Changes(
-                reader ->
-                    client.watch("b", WatchOptions.DEFAULT, Duration.ofMillis(200), reader))) {
+            new Changes(reader ->
+                client.watch("b", WatchOptions.DEFAULT, Duration.ofMillis(200), reader))) {
       for (String cursor : List.of("c0", "c1", "c2")) {
         assertThat(next(changes, 1)).containsExactly(cursor);
         nanos.addAndGet(Duration.ofMillis(201).toNanos());
@@ -290,17 +281,16 @@ class WatchTest {
   @Test
   void changeFeedEndsAfterTheExistingChangesIfLongPollingIsDisabled() {
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out, number == 0 ? cursor("c1") : change("a"));
-                  if (number == 1) {
-                    // Only the second response ends normally. The first response is cut off, which
-                    // must cause a reconnect instead of completing the feed.
-                    end(out);
-                  } else {
-                    RawNode.breakOff(out);
-                  }
-                });
+            new RawNode((number, out) -> {
+              begin(out, number == 0 ? cursor("c1") : change("a"));
+              if (number == 1) {
+                // Only the second response ends normally. The first response is cut off, which
+                // must cause a reconnect instead of completing the feed.
+                end(out);
+              } else {
+                RawNode.breakOff(out);
+              }
+            });
         AittaClient client = node.client(MAX);
         Changes changes = client.changes("b", WatchOptions.DEFAULT.sinceBeginning().waits(false))) {
       assertThat(next(changes, 2)).containsExactly("c1", "a");
@@ -315,15 +305,14 @@ class WatchTest {
   void changeFeedFailsIfTheServerRejectsTheFirstConnectionOrAReconnect(int status, String name) {
     AtomicInteger served = new AtomicInteger();
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  if (served.getAndDecrement() > 0) {
-                    begin(out, cursor("c1"));
-                    RawNode.breakOff(out);
-                  } else {
-                    refuse(out, status, name);
-                  }
-                });
+            new RawNode((number, out) -> {
+              if (served.getAndDecrement() > 0) {
+                begin(out, cursor("c1"));
+                RawNode.breakOff(out);
+              } else {
+                refuse(out, status, name);
+              }
+            });
         AittaClient client = node.client(MAX)) {
       for (int before : new int[] {0, 1}) {
         served.set(before);
@@ -347,19 +336,17 @@ class WatchTest {
     ClientBuilder builder =
         TestClients.builder()
             .followRing(false)
-            .tokenSupplier(
-                () -> {
-                  if (tokens.getAndIncrement() > 0) {
-                    throw bug;
-                  }
-                  return "secret";
-                });
+            .tokenSupplier(() -> {
+              if (tokens.getAndIncrement() > 0) {
+                throw bug;
+              }
+              return "secret";
+            });
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out, cursor("c1"));
-                  RawNode.breakOff(out);
-                });
+            new RawNode((number, out) -> {
+              begin(out, cursor("c1"));
+              RawNode.breakOff(out);
+            });
         AittaClient client = builder.node(node.url()).build()) {
       Subscriber subscriber = new Subscriber();
       client.watch("b").subscribe(subscriber);
@@ -382,11 +369,10 @@ class WatchTest {
   void malformedOrOversizedLineFailsTheFeed() {
     for (String line : List.of("{}", "nonsense", "{\"key\":\"%\"}", "x".repeat(MAX + 1))) {
       try (RawNode node =
-              new RawNode(
-                  (number, out) -> {
-                    begin(out, line);
-                    end(out);
-                  });
+              new RawNode((number, out) -> {
+                begin(out, line);
+                end(out);
+              });
           AittaClient client = node.client(MAX);
           Changes changes = client.changes("b")) {
         assertThatThrownBy(changes::hasNext)
@@ -402,14 +388,13 @@ class WatchTest {
     AtomicInteger sent = new AtomicInteger();
     String thousand = (change("k".repeat(64)) + "\n").repeat(1000);
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out);
-                  for (int i = 0; i < 100_000; i++) { // Ten gigabytes in total.
-                    RawNode.send(out, RawNode.chunk(thousand));
-                    sent.incrementAndGet();
-                  }
-                });
+            new RawNode((number, out) -> {
+              begin(out);
+              for (int i = 0; i < 100_000; i++) { // Ten gigabytes in total.
+                RawNode.send(out, RawNode.chunk(thousand));
+                sent.incrementAndGet();
+              }
+            });
         AittaClient client = node.client(MAX);
         Changes changes = client.changes("b")) {
       next(changes, 5_000);
@@ -420,11 +405,10 @@ class WatchTest {
   @Test
   void closingTheChangeFeedUnblocksAWaitingConsumer() {
     try (RawNode node =
-        new RawNode(
-            (number, out) -> {
-              begin(out, cursor("c1"));
-              hold();
-            })) {
+        new RawNode((number, out) -> {
+          begin(out, cursor("c1"));
+          hold();
+        })) {
       AittaClient client = node.client(MAX);
       Changes closed = client.changes("b");
       Changes left = client.changes("b");
@@ -476,11 +460,10 @@ class WatchTest {
   @Test
   void subscriberReceivesOnlyAsManyEventsAsItRequests() {
     try (RawNode node =
-            new RawNode(
-                (number, out) -> {
-                  begin(out, cursor("c1"), cursor("c2"), cursor("c3"), cursor("throw"));
-                  hold();
-                });
+            new RawNode((number, out) -> {
+              begin(out, cursor("c1"), cursor("c2"), cursor("c3"), cursor("throw"));
+              hold();
+            });
         AittaClient client = node.client(MAX)) {
       Flow.Publisher<FeedEvent> publisher = client.watch("b");
       Subscriber one = new Subscriber();

@@ -29,21 +29,20 @@ public final class RingChecks {
     await("the ring of " + members + ", as " + observer.id() + " sees it")
         .pollInterval(Duration.ofMillis(250))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .untilAsserted(
-            () -> {
-              assertThat(TestCluster.statuses(observer).keySet()).isEqualTo(members);
-              Map<String, Integer> shares = new TreeMap<>();
-              for (JsonNode range :
-                  observer.client().get("/v1/cluster/ring").expect(200).json().path("ranges")) {
-                assertThat(range.path("pending")).isEmpty();
-                assertThat(range.path("owners")).hasSize(replicas);
-                range.path("owners").forEach(one -> shares.merge(one.asText(), 1, Integer::sum));
-              }
-              assertThat(shares.keySet()).isEqualTo(members);
-              double fair = (double) RANGES * replicas / members.size();
-              int bound = (int) Math.max(Math.ceil(fair), Math.floor(1.05 * fair));
-              assertThat(shares.values()).allSatisfy(n -> assertThat(n).isLessThanOrEqualTo(bound));
-            });
+        .untilAsserted(() -> {
+          assertThat(TestCluster.statuses(observer).keySet()).isEqualTo(members);
+          Map<String, Integer> shares = new TreeMap<>();
+          for (JsonNode range :
+              observer.client().get("/v1/cluster/ring").expect(200).json().path("ranges")) {
+            assertThat(range.path("pending")).isEmpty();
+            assertThat(range.path("owners")).hasSize(replicas);
+            range.path("owners").forEach(one -> shares.merge(one.asText(), 1, Integer::sum));
+          }
+          assertThat(shares.keySet()).isEqualTo(members);
+          double fair = (double) RANGES * replicas / members.size();
+          int bound = (int) Math.max(Math.ceil(fair), Math.floor(1.05 * fair));
+          assertThat(shares.values()).allSatisfy(n -> assertThat(n).isLessThanOrEqualTo(bound));
+        });
   }
 
   /** Reads a path, retrying on 503: a replica may still be catching up just after a handoff. */
@@ -55,11 +54,10 @@ public final class RingChecks {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(100))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .until(
-            () -> {
-              reply[0] = node.client().get(attempt);
-              return reply[0].status() != 503 && reply[0].status() != 429;
-            });
+        .until(() -> {
+          reply[0] = node.client().get(attempt);
+          return reply[0].status() != 503 && reply[0].status() != 429;
+        });
     return reply[0];
   }
 
@@ -85,15 +83,14 @@ public final class RingChecks {
     assertThat(keys).hasSizeGreaterThanOrEqualTo(least);
     await("former owners to drop their replicas")
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () -> {
-              long replicas = 0;
-              for (JsonNode node :
-                  observer.client().get("/v1/cluster").expect(200).json().path("nodes")) {
-                replicas += node.path("keys").asLong();
-                assertThat(node.path("catchingUp").asInt()).isZero();
-              }
-              assertThat(replicas).isEqualTo((long) REPLICAS * keys.size());
-            });
+        .untilAsserted(() -> {
+          long replicas = 0;
+          for (JsonNode node :
+              observer.client().get("/v1/cluster").expect(200).json().path("nodes")) {
+            replicas += node.path("keys").asLong();
+            assertThat(node.path("catchingUp").asInt()).isZero();
+          }
+          assertThat(replicas).isEqualTo((long) REPLICAS * keys.size());
+        });
   }
 }

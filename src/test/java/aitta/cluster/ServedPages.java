@@ -62,13 +62,12 @@ public final class ServedPages {
           .allSatisfy(path -> assertThat(texts).containsKey(path));
     }
     assertThat(texts).containsKeys(BOOK + "console.png", BOOK + "node.svg");
-    texts.forEach(
-        (path, text) -> {
-          assertThat(links(path, text).filter(link -> !hasAnchor(link))).as(path).isEmpty();
-          if (path.startsWith(BOOK) && text.startsWith("<!doctype html>")) {
-            assertThat(links(path, text)).as(path).contains(URI.create(CONSOLE));
-          }
-        });
+    texts.forEach((path, text) -> {
+      assertThat(links(path, text).filter(link -> !hasAnchor(link))).as(path).isEmpty();
+      if (path.startsWith(BOOK) && text.startsWith("<!doctype html>")) {
+        assertThat(links(path, text)).as(path).contains(URI.create(CONSOLE));
+      }
+    });
   }
 
   /**

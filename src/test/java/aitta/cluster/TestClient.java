@@ -91,11 +91,10 @@ public final class TestClient {
   public void putWithoutSiblings(String path, String value) {
     await("a single version of " + path)
         .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              put(path + "?w=all&timeout=60s", value).expect(204);
-              return get(path + "?r=all&timeout=60s").status() == 200;
-            });
+        .until(() -> {
+          put(path + "?w=all&timeout=60s", value).expect(204);
+          return get(path + "?r=all&timeout=60s").status() == 200;
+        });
   }
 
   /**

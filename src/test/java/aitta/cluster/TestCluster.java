@@ -294,21 +294,19 @@ public final class TestCluster implements AutoCloseable {
     for (TestNode observer : running) {
       await("all nodes up, as " + observer.id() + " sees them")
           .pollInterval(Duration.ofMillis(200))
-          .untilAsserted(
-              () -> {
-                Map<String, String> seen = statuses(observer);
-                assertThat(seen).hasSize(nodes.size()).containsValue("up");
-                assertThat(seen.values()).containsOnly("up");
-              });
+          .untilAsserted(() -> {
+            Map<String, String> seen = statuses(observer);
+            assertThat(seen).hasSize(nodes.size()).containsValue("up");
+            assertThat(seen.values()).containsOnly("up");
+          });
     }
   }
 
   /** Returns whether no node reports a node outside its Pekko cluster. */
   public boolean hasNoOutsiders() {
     return nodes.stream()
-        .allMatch(
-            node ->
-                node.client().get("/v1/cluster").expect(200).json().path("outsiders").isEmpty());
+        .allMatch(node ->
+            node.client().get("/v1/cluster").expect(200).json().path("outsiders").isEmpty());
   }
 
   /** Suspends all nodes with SIGSTOP, so that they use no CPU time. */
@@ -345,18 +343,17 @@ public final class TestCluster implements AutoCloseable {
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(200))
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-          .until(
-              () -> {
-                JsonNode self = self(node);
-                // Before a node's first status report, its version is absent and its figures are 0.
-                return self.hasNonNull("version")
-                    && self.path("hintsHeld").asLong(1) == 0
-                    && self.path("catchingUp").asLong(1) == 0
-                    && node.client()
-                            .delete(Paths.key("whole", "k") + "?w=all&" + SHORT_TIMEOUT)
-                            .status()
-                        == 204;
-              });
+          .until(() -> {
+            JsonNode self = self(node);
+            // Before a node's first status report, its version is absent and its figures are 0.
+            return self.hasNonNull("version")
+                && self.path("hintsHeld").asLong(1) == 0
+                && self.path("catchingUp").asLong(1) == 0
+                && node.client()
+                        .delete(Paths.key("whole", "k") + "?w=all&" + SHORT_TIMEOUT)
+                        .status()
+                    == 204;
+          });
     }
   }
 
@@ -381,12 +378,11 @@ public final class TestCluster implements AutoCloseable {
   public static void awaitUnreachable(TestNode observer, List<TestNode> others) {
     await(observer.id() + " to find " + others + " unreachable")
         .pollInterval(Duration.ofMillis(200))
-        .untilAsserted(
-            () -> {
-              Map<String, String> seen = statuses(observer);
-              assertThat(others)
-                  .allSatisfy(other -> assertThat(seen).containsEntry(other.id(), "unreachable"));
-            });
+        .untilAsserted(() -> {
+          Map<String, String> seen = statuses(observer);
+          assertThat(others)
+              .allSatisfy(other -> assertThat(seen).containsEntry(other.id(), "unreachable"));
+        });
   }
 
   /** Sends SIGKILL to all nodes at once and waits for them to exit. */

@@ -266,11 +266,10 @@ public final class TestNode {
     await(this + " to stop")
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(2))
-        .until(
-            () ->
-                Stream.ofNullable(threads.listFiles())
-                    .flatMap(Stream::of)
-                    .allMatch(TestNode::isStopped));
+        .until(() ->
+            Stream.ofNullable(threads.listFiles())
+                .flatMap(Stream::of)
+                .allMatch(TestNode::isStopped));
   }
 
   private static boolean isStopped(File thread) {

@@ -230,12 +230,11 @@ class ClientIT {
     examples.prepareSessions(client);
     String id = Paths.fresh("session");
     await("the bucket properties to propagate")
-        .until(
-            () -> {
-              examples.saveSession(client, id, "anna");
-              return ((ReadResult.Found) client.get(Key.of("sessions", id))).version().expires()
-                  != null;
-            });
+        .until(() -> {
+          examples.saveSession(client, id, "anna");
+          return ((ReadResult.Found) client.get(Key.of("sessions", id))).version().expires()
+              != null;
+        });
     assertThat(examples.useSession(client, id)).contains("anna");
     client.delete(Key.of("sessions", id));
     assertThat(examples.useSession(client, id)).isEmpty();

@@ -51,14 +51,9 @@ class ContractAdminIT {
         .expectProblem(400, "invalid-request");
     for (TestNode node : cluster.nodes()) {
       await("settings of " + node.id())
-          .until(
-              () ->
-                  node.client()
-                          .get("/v1/cluster/settings")
-                          .json()
-                          .path("repair.concurrency")
-                          .asInt()
-                      == 3);
+          .until(() ->
+              node.client().get("/v1/cluster/settings").json().path("repair.concurrency").asInt()
+                  == 3);
     }
     client.putJson("/v1/cluster/settings", "{\"repair.concurrency\":null}").expect(200);
     await().until(() -> client.get("/v1/cluster/settings").json().equals(before));
@@ -91,15 +86,14 @@ class ContractAdminIT {
     Reply begun = client.post("/v1/cluster/backup", body, JSON).expect(202);
     assertThat(begun.json().path("name").asText()).isEqualTo(name);
     await()
-        .until(
-            () ->
-                client
-                    .get("/v1/cluster/backup/" + name)
-                    .expect(200)
-                    .json()
-                    .path("state")
-                    .asText()
-                    .equals("done"));
+        .until(() ->
+            client
+                .get("/v1/cluster/backup/" + name)
+                .expect(200)
+                .json()
+                .path("state")
+                .asText()
+                .equals("done"));
     client.post("/v1/cluster/backup", body, JSON).expectProblem(409, "backup-conflict");
     assertThat(
             client

@@ -169,18 +169,17 @@ class ContractBatchIT {
   void batchOfAThousandWritesSucceedsWithFewJournalEvents() {
     // For a second after another test's request, batches yield, and so share fewer events.
     await("the node to have no other clients")
-        .untilAsserted(
-            () -> {
-              for (int i = 0; i < 1000; i++) {
-                put("key-" + i, "value-" + i);
-              }
-              double before = events();
-              assertThat(statuses(send("?timeout=60s"))).containsOnly(204);
-              // Without batching, each write would persist one event per owner.
-              double unbatchedEvents = 1000.0 * cluster.nodes().size();
-              // Writes to the same range share one journal event.
-              assertThat(events() - before).isLessThan(unbatchedEvents / 5);
-            });
+        .untilAsserted(() -> {
+          for (int i = 0; i < 1000; i++) {
+            put("key-" + i, "value-" + i);
+          }
+          double before = events();
+          assertThat(statuses(send("?timeout=60s"))).containsOnly(204);
+          // Without batching, each write would persist one event per owner.
+          double unbatchedEvents = 1000.0 * cluster.nodes().size();
+          // Writes to the same range share one journal event.
+          assertThat(events() - before).isLessThan(unbatchedEvents / 5);
+        });
     for (int i = 0; i < 1000; i++) {
       add("get", "key-" + i);
     }
@@ -194,10 +193,8 @@ class ContractBatchIT {
   /** Returns the total number of journal events that the nodes have written. */
   private double events() {
     return cluster.nodes().stream()
-        .mapToDouble(
-            node ->
-                MetricsIT.number(
-                    node.client().get("/metrics").text(), "aitta_journal_records_total"))
+        .mapToDouble(node ->
+            MetricsIT.number(node.client().get("/metrics").text(), "aitta_journal_records_total"))
         .sum();
   }
 

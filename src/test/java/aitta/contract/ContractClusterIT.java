@@ -40,12 +40,11 @@ class ContractClusterIT {
   @Test
   void reportShowsTheUsedAndFreeDiskSpaceOfAllNodes() {
     await("the first report of each node's disk")
-        .untilAsserted(
-            () ->
-                assertThat(cluster.client(0).get("/v1/cluster").expect(200).json().path("nodes"))
-                    .hasSize(3)
-                    .allMatch(node -> node.path("usedBytes").asLong() > 0)
-                    .allMatch(node -> node.path("freeBytes").asLong() > 0));
+        .untilAsserted(() ->
+            assertThat(cluster.client(0).get("/v1/cluster").expect(200).json().path("nodes"))
+                .hasSize(3)
+                .allMatch(node -> node.path("usedBytes").asLong() > 0)
+                .allMatch(node -> node.path("freeBytes").asLong() > 0));
   }
 
   @Test
@@ -86,14 +85,12 @@ class ContractClusterIT {
       client.put(Paths.key("counted", Paths.fresh("key")), "x").expect(204);
     }
     await("counts of keys")
-        .untilAsserted(
-            () ->
-                assertThat(client.get("/v1/cluster").expect(200).json().path("nodes"))
-                    .allSatisfy(
-                        node -> {
-                          assertThat(node.path("keys").asLong()).isGreaterThanOrEqualTo(20);
-                          assertThat(node.path("bytes").asLong()).isPositive();
-                        }));
+        .untilAsserted(() ->
+            assertThat(client.get("/v1/cluster").expect(200).json().path("nodes"))
+                .allSatisfy(node -> {
+                  assertThat(node.path("keys").asLong()).isGreaterThanOrEqualTo(20);
+                  assertThat(node.path("bytes").asLong()).isPositive();
+                }));
   }
 
   @Test

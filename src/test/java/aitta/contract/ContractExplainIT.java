@@ -74,13 +74,12 @@ class ContractExplainIT {
     List<JsonNode> owners = new ArrayList<>();
     report
         .path("replicas")
-        .forEach(
-            replica -> {
-              assertThat(replica.path("role").asText()).isIn("owner", "stand-in");
-              if (replica.path("role").asText().equals("owner")) {
-                owners.add(replica);
-              }
-            });
+        .forEach(replica -> {
+          assertThat(replica.path("role").asText()).isIn("owner", "stand-in");
+          if (replica.path("role").asText().equals("owner")) {
+            owners.add(replica);
+          }
+        });
     return owners;
   }
 

@@ -52,10 +52,9 @@ class ContractFeedIT {
   /** Waits until the feed delivers a change whose JSON contains all of {@code parts}. */
   private void awaitChange(String... parts) {
     await("a change with " + List.of(parts))
-        .until(
-            () ->
-                changes(1, "&wait=1s").stream()
-                    .anyMatch(one -> List.of(parts).stream().allMatch(one.toString()::contains)));
+        .until(() ->
+            changes(1, "&wait=1s").stream()
+                .anyMatch(one -> List.of(parts).stream().allMatch(one.toString()::contains)));
   }
 
   private void reportsChangesOfValues() {
@@ -112,13 +111,12 @@ class ContractFeedIT {
     }
     String even = feed + "?since=0&prefix=even-&values=true&part=";
     await("all keys")
-        .untilAsserted(
-            () -> {
-              String lines = client.get(even + "1/2").text() + client.get(even + "2/2").text();
-              List<String> values =
-                  lines.lines().filter(line -> line.contains("\"value\":\"eA==\"")).toList();
-              assertThat(values).hasSize(10).allMatch(line -> line.startsWith("{\"key\":\"even-"));
-            });
+        .untilAsserted(() -> {
+          String lines = client.get(even + "1/2").text() + client.get(even + "2/2").text();
+          List<String> values =
+              lines.lines().filter(line -> line.contains("\"value\":\"eA==\"")).toList();
+          assertThat(values).hasSize(10).allMatch(line -> line.startsWith("{\"key\":\"even-"));
+        });
   }
 
   @Test

@@ -209,13 +209,12 @@ class ContractListingIT {
     String progress = begun.requireHeader("Location");
     for (TestNode node : cluster.nodes()) {
       await("progress through " + node.id())
-          .untilAsserted(
-              () -> {
-                JsonNode report = node.client().get(progress).expect(200).json();
-                assertThat(report.path("state").asText()).isEqualTo("done");
-                assertThat(report.path("deleted").asInt()).isGreaterThanOrEqualTo(60);
-                assertThat(report.path("prefix").asText()).isEqualTo("p-");
-              });
+          .untilAsserted(() -> {
+            JsonNode report = node.client().get(progress).expect(200).json();
+            assertThat(report.path("state").asText()).isEqualTo("done");
+            assertThat(report.path("deleted").asInt()).isGreaterThanOrEqualTo(60);
+            assertThat(report.path("prefix").asText()).isEqualTo("p-");
+          });
     }
     for (int i = 0; i < 60; i++) {
       client.get(keys + "/p-" + i).expect(404);

@@ -48,12 +48,11 @@ class ContractSiblingIT {
     List<String> parts = List.of(text.split(boundary)).subList(1, 4);
     for (Reply.Sibling sibling : json.siblings()) {
       assertThat(parts)
-          .anySatisfy(
-              part ->
-                  assertThat(part)
-                      .contains("ETag: \"" + sibling.etag() + "\"\r\n", "Last-Modified: ")
-                      .endsWith("\r\n\r\n" + (sibling.deleted() ? "" : sibling.text()) + "\r\n")
-                      .matches(p -> p.contains("Aitta-Deleted: true") == sibling.deleted()));
+          .anySatisfy(part ->
+              assertThat(part)
+                  .contains("ETag: \"" + sibling.etag() + "\"\r\n", "Last-Modified: ")
+                  .endsWith("\r\n\r\n" + (sibling.deleted() ? "" : sibling.text()) + "\r\n")
+                  .matches(p -> p.contains("Aitta-Deleted: true") == sibling.deleted()));
     }
     client.put(path, "merged", "Aitta-Context", mixed.context()).expect(204);
     assertThat(other.get(path).expect(200).text()).isEqualTo("merged");

@@ -80,9 +80,8 @@ class ContractStrongIT {
     int increments = 120;
     IntStream.range(0, increments)
         .parallel()
-        .forEach(
-            i ->
-                sums.add(cluster.client(i % 3).post(key + "/add?number=1", "").expect(200).text()));
+        .forEach(i ->
+            sums.add(cluster.client(i % 3).post(key + "/add?number=1", "").expect(200).text()));
     assertThat(sums).hasSize(increments).contains("1", "" + increments);
   }
 
@@ -213,11 +212,10 @@ class ContractStrongIT {
     try (AittaClient guests = TestClients.of(cluster.node(0).url(), cluster.node(1).url())) {
       IntStream.range(0, 60)
           .parallel()
-          .forEach(
-              i -> {
-                Key seat = Key.of(bucket, "{hall}row-" + i / 3);
-                booked.addAndGet(examples.book(guests, seat, sold, "guest " + i) ? 1 : 0);
-              });
+          .forEach(i -> {
+            Key seat = Key.of(bucket, "{hall}row-" + i / 3);
+            booked.addAndGet(examples.book(guests, seat, sold, "guest " + i) ? 1 : 0);
+          });
       assertThat(booked).hasValue(20);
       assertThat(guests.get(sold).single().map(Value::asText)).contains("20");
     }

@@ -97,12 +97,9 @@ class ContractTimeToLiveIT {
     // An expired version reads as a tombstone, which may be listed as a sibling of the live
     // versions.
     await()
-        .untilAsserted(
-            () ->
-                assertThat(client.get(path).siblingTexts())
-                    .isIn(
-                        List.of("goes later", "stays"),
-                        List.of("<deleted>", "goes later", "stays")));
+        .untilAsserted(() ->
+            assertThat(client.get(path).siblingTexts())
+                .isIn(List.of("goes later", "stays"), List.of("<deleted>", "goes later", "stays")));
   }
 
   private void assertExpires(Instant before, Duration ttl) {

@@ -168,11 +168,10 @@ class ListingCommandsIT {
     assertThat(aitta.err()).contains("delete: 2500 keys").contains("done");
     awaitListed(bucket, 4);
     await("the deletes to show in a listing")
-        .untilAsserted(
-            () -> {
-              assertThat(run("list BUCKET --after brief -o raw")).isZero();
-              assertThat(aitta.out()).isEqualTo("two\n");
-            });
+        .untilAsserted(() -> {
+          assertThat(run("list BUCKET --after brief -o raw")).isZero();
+          assertThat(aitta.out()).isEqualTo("two\n");
+        });
     assertThat(run("bucket delete-keys BUCKET --prefix %00 --encoded --progress none")).isZero();
     awaitListed(bucket, 3);
     assertThat(run("bucket delete-keys BUCKET --all --no-wait")).isZero();

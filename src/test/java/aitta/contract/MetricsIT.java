@@ -64,10 +64,8 @@ class MetricsIT {
     client.put(path, "value").expect(204);
     assertThat(number(client.get("/metrics").text(), series)).isEqualTo(before + 2);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(number(client.get("/metrics").text(), "aitta_replica_keys"))
-                    .isPositive());
+        .untilAsserted(() ->
+            assertThat(number(client.get("/metrics").text(), "aitta_replica_keys")).isPositive());
   }
 
   @Test

@@ -161,16 +161,14 @@ class PublicApiCoverageTest {
     }
     document
         .findValues("headers")
-        .forEach(
-            headers ->
-                headers
-                    .fieldNames()
-                    .forEachRemaining(
-                        name -> {
-                          if (!any(STATEMENTS, "(?i)" + name)) {
-                            unused.add(name);
-                          }
-                        }));
+        .forEach(headers ->
+            headers
+                .fieldNames()
+                .forEachRemaining(name -> {
+                  if (!any(STATEMENTS, "(?i)" + name)) {
+                    unused.add(name);
+                  }
+                }));
     assertThat(unused).isEmpty();
   }
 

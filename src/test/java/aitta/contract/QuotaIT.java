@@ -57,9 +57,8 @@ class QuotaIT {
   }
 
   private void awaitEverywhere(String text) {
-    nodes.forEach(
-        node ->
-            await().until(() -> node.get("/v1/cluster/quotas").text(), all -> all.contains(text)));
+    nodes.forEach(node ->
+        await().until(() -> node.get("/v1/cluster/quotas").text(), all -> all.contains(text)));
   }
 
   private void freeze(String scope) {

@@ -95,12 +95,11 @@ class WatchIT {
   private Map<Key, Boolean> changesUntilNow(WatchOptions options) {
     Map<Key, Boolean> received = new HashMap<>();
     try (Changes changes = client.changes(bucket, options.waits(false))) {
-      changes.forEachRemaining(
-          event -> {
-            if (event instanceof FeedEvent.Change change) {
-              received.put(change.key(), change.isDeleted());
-            }
-          });
+      changes.forEachRemaining(event -> {
+        if (event instanceof FeedEvent.Change change) {
+          received.put(change.key(), change.isDeleted());
+        }
+      });
     }
     return received;
   }
@@ -185,14 +184,13 @@ class WatchIT {
   }
 
   private CompletableFuture<Void> follow(Examples.SearchIndex index, AittaClient program) {
-    return Background.run(
-        () -> {
-          try {
-            index.follow(program, bucket);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return Background.run(() -> {
+      try {
+        index.follow(program, bucket);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   @Test
@@ -215,11 +213,10 @@ class WatchIT {
       "watch", bucket, "--once", "--since", cursorFile.toString(), "--exec", "cat >> " + seen
     };
     await("the next change") // Another node may deliver the earlier changes again first.
-        .until(
-            () ->
-                aitta.run(again) == 0
-                    && Files.exists(seen)
-                    && Files.readString(seen).contains("\"later\""));
+        .until(() ->
+            aitta.run(again) == 0
+                && Files.exists(seen)
+                && Files.readString(seen).contains("\"later\""));
     assertThat(aitta.run("watch " + bucket + " --once --all --part 1/1 -o table")).isZero();
     assertThat(aitta.out()).contains("KEY", "rye", "oats", "later");
   }

@@ -128,17 +128,16 @@ class RoundTripFuzzTest {
         assertThat(overHttp).as(encoded(key)).containsOnlyKeys(one.getValue().fields().keySet());
         one.getValue()
             .fields()
-            .forEach(
-                (name, value) -> {
-                  String found = overHttp.get(name);
-                  if (kind.equals("ranking")) {
-                    assertThat(score(found)).isEqualTo(score(value));
-                    assertThat(score(redis.ask("ZSCORE", key, name))).isEqualTo(score(value));
-                  } else {
-                    assertThat(found).as(encoded(key)).isEqualTo(value);
-                    checkField(redis, kind, key, name, value);
-                  }
-                });
+            .forEach((name, value) -> {
+              String found = overHttp.get(name);
+              if (kind.equals("ranking")) {
+                assertThat(score(found)).isEqualTo(score(value));
+                assertThat(score(redis.ask("ZSCORE", key, name))).isEqualTo(score(value));
+              } else {
+                assertThat(found).as(encoded(key)).isEqualTo(value);
+                checkField(redis, kind, key, name, value);
+              }
+            });
       }
     }
     for (String key : siblings.keySet()) {
@@ -214,28 +213,27 @@ class RoundTripFuzzTest {
     try (RespClient original = connect(source, STRONG);
         RespClient copy = connect(target, bucket)) {
       assertThat(copy.ask("DBSIZE")).isEqualTo("" + objects.size());
-      objects.forEach(
-          (key, object) -> {
-            String[] read =
-                switch (object.kind()) {
-                  case "value" -> new String[] {"GET", key};
-                  case "map" -> new String[] {"HGETALL", key};
-                  case "set" -> new String[] {"SMEMBERS", key};
-                  case "ranking" -> new String[] {"ZRANGE", key, "0", "-1", "WITHSCORES"};
-                  case "list" -> new String[] {"LRANGE", key, "0", "-1"};
-                  default -> new String[] {"XINFO", "STREAM", key, "FULL"};
-                };
-            String what = bucket + " " + encoded(key);
-            assertThat(copy.ask(read)).as(what).isEqualTo(original.ask(read));
-            long expected = Long.parseLong(original.ask("PEXPIRETIME", key));
-            long expiry = Long.parseLong(copy.ask("PEXPIRETIME", key));
-            if (isImport && expected > 0) {
-              long latest = System.currentTimeMillis() + BucketProperty.MAX_TTL.toMillis();
-              assertThat(expiry).as(what).isCloseTo(Math.min(expected, latest), within(HOUR));
-            } else {
-              assertThat(expiry).as(what).isEqualTo(expected);
-            }
-          });
+      objects.forEach((key, object) -> {
+        String[] read =
+            switch (object.kind()) {
+              case "value" -> new String[] {"GET", key};
+              case "map" -> new String[] {"HGETALL", key};
+              case "set" -> new String[] {"SMEMBERS", key};
+              case "ranking" -> new String[] {"ZRANGE", key, "0", "-1", "WITHSCORES"};
+              case "list" -> new String[] {"LRANGE", key, "0", "-1"};
+              default -> new String[] {"XINFO", "STREAM", key, "FULL"};
+            };
+        String what = bucket + " " + encoded(key);
+        assertThat(copy.ask(read)).as(what).isEqualTo(original.ask(read));
+        long expected = Long.parseLong(original.ask("PEXPIRETIME", key));
+        long expiry = Long.parseLong(copy.ask("PEXPIRETIME", key));
+        if (isImport && expected > 0) {
+          long latest = System.currentTimeMillis() + BucketProperty.MAX_TTL.toMillis();
+          assertThat(expiry).as(what).isCloseTo(Math.min(expected, latest), within(HOUR));
+        } else {
+          assertThat(expiry).as(what).isEqualTo(expected);
+        }
+      });
     }
   }
 

@@ -117,10 +117,9 @@ class BackupIT {
         writers.add(Background.run(() -> write(client, writer, stop)));
       }
       await()
-          .until(
-              () ->
-                  acknowledged.get(0) > KEYS / WRITERS
-                      || writers.stream().anyMatch(CompletableFuture::isDone));
+          .until(() ->
+              acknowledged.get(0) > KEYS / WRITERS
+                  || writers.stream().anyMatch(CompletableFuture::isDone));
       Arrays.setAll(before, acknowledged::get);
       CommandLineRun aitta = new CommandLineRun(urls(cluster));
       assertThat(aitta.run("backup monday --progress plain --wait 3m")).as(aitta.err()).isZero();
@@ -226,16 +225,10 @@ class BackupIT {
     try (AittaClient client = clientOf(cluster)) {
       String summary = aitta.out().lines().toList().get(1).strip();
       await("the list of buckets, which may lag behind writes")
-          .untilAsserted(
-              () ->
-                  assertThat(summary)
-                      .endsWith(
-                          " "
-                              + client
-                                  .buckets()
-                                  .sizes(null)
-                                  .filter(one -> one.keys() > 0)
-                                  .count()));
+          .untilAsserted(() ->
+              assertThat(summary)
+                  .endsWith(
+                      " " + client.buckets().sizes(null).filter(one -> one.keys() > 0).count()));
       check(client);
       checkNewWrites(client);
       exportAndImportNumbers(aitta, client, cluster.home().resolve("sums.ndjson"));

@@ -52,11 +52,9 @@ class BulkDeletionIT {
             .requireHeader("Location");
     for (TestNode observer : observers) {
       await("progress at " + observer.id())
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          observer.client().get(location).expect(200).json().path("state").asText())
-                      .isEqualTo("done"));
+          .untilAsserted(() ->
+              assertThat(observer.client().get(location).expect(200).json().path("state").asText())
+                  .isEqualTo("done"));
     }
     origin.client().get(key + "?strict=true").expect(404);
     return location;

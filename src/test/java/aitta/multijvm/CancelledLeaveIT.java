@@ -38,10 +38,9 @@ class CancelledLeaveIT {
         client.putWithoutSiblings(Paths.key(buckets.get(i % 2), "k" + i), value);
       }
       await()
-          .until(
-              () ->
-                  sizes(client).stream().mapToLong(Long::longValue).sum() / VALUE_BYTES
-                      == 3 * 2 * KEYS);
+          .until(() ->
+              sizes(client).stream().mapToLong(Long::longValue).sum() / VALUE_BYTES
+                  == 3 * 2 * KEYS);
       List<Long> before = sizes(client);
       JsonNode plan = client.post(N4 + "/leave?dry-run=true", "").expect(200).json();
       assertThat(plan.path("bytesToCopy").asLong()).isEqualTo(before.get(3));

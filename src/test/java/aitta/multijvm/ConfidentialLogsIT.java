@@ -60,11 +60,10 @@ class ConfidentialLogsIT {
             .start()) {
       TestNode node = cluster.node(0);
       await("a slow request to be logged")
-          .untilAsserted(
-              () -> {
-                node.client().put(EVENTUAL, SECRET, bearer(SHOP));
-                assertThat(node.logSinceStart()).contains(locate(node) + " returned");
-              });
+          .untilAsserted(() -> {
+            node.client().put(EVENTUAL, SECRET, bearer(SHOP));
+            assertThat(node.logSinceStart()).contains(locate(node) + " returned");
+          });
       for (String token : List.of(SHOP, BANK, "shop.invalid")) {
         sendHttp(node, token);
         sendRedis(node, token);

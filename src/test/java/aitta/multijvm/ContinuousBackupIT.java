@@ -171,19 +171,18 @@ class ContinuousBackupIT {
     for (int i = 0; i < times; i++) {
       Instant now = Instant.now();
       await()
-          .until(
-              () -> {
-                aitta.run("backup -o json");
-                for (JsonNode node : Json.MAPPER.readTree(aitta.out()).path("nodes")) {
-                  boolean isUnreachable = node.path("state").asText().equals("unreachable");
-                  // The time of the last backup is empty just after the node starts.
-                  String saved = node.path("saved").asText();
-                  if (!isUnreachable && (saved.isEmpty() || !Instant.parse(saved).isAfter(now))) {
-                    return false;
-                  }
-                }
-                return true;
-              });
+          .until(() -> {
+            aitta.run("backup -o json");
+            for (JsonNode node : Json.MAPPER.readTree(aitta.out()).path("nodes")) {
+              boolean isUnreachable = node.path("state").asText().equals("unreachable");
+              // The time of the last backup is empty just after the node starts.
+              String saved = node.path("saved").asText();
+              if (!isUnreachable && (saved.isEmpty() || !Instant.parse(saved).isAfter(now))) {
+                return false;
+              }
+            }
+            return true;
+          });
     }
   }
 

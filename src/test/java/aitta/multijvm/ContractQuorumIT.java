@@ -87,13 +87,12 @@ class ContractQuorumIT {
     cluster.awaitAllUp();
     for (TestNode node : cluster.nodes()) {
       await("a strict quorum of caught-up owners, as " + node.id() + " sees it")
-          .untilAsserted(
-              () -> {
-                Reply read = node.client().get(impatient + "&strict=true");
-                assertThat(read.status()).as("%s", read).isIn(200, 300);
-                assertThat(read.status() == 200 ? read.text() : read.siblingTexts().toString())
-                    .contains("eighth");
-              });
+          .untilAsserted(() -> {
+            Reply read = node.client().get(impatient + "&strict=true");
+            assertThat(read.status()).as("%s", read).isIn(200, 300);
+            assertThat(read.status() == 200 ? read.text() : read.siblingTexts().toString())
+                .contains("eighth");
+          });
     }
   }
 
@@ -103,12 +102,11 @@ class ContractQuorumIT {
    */
   private static void awaitQuorumNotMet(Supplier<Reply> request, int required, int received) {
     await()
-        .untilAsserted(
-            () -> {
-              Reply reply = request.get().expectProblem(503, "quorum-not-met");
-              assertThat(reply.json().path("required").asInt()).as("%s", reply).isEqualTo(required);
-              assertThat(reply.json().path("received").asInt()).as("%s", reply).isEqualTo(received);
-            });
+        .untilAsserted(() -> {
+          Reply reply = request.get().expectProblem(503, "quorum-not-met");
+          assertThat(reply.json().path("required").asInt()).as("%s", reply).isEqualTo(required);
+          assertThat(reply.json().path("received").asInt()).as("%s", reply).isEqualTo(received);
+        });
   }
 
   @Test
@@ -130,11 +128,8 @@ class ContractQuorumIT {
       // A node that has just been stalled itself rejects writes without attempting them, so the
       // test retries.
       await()
-          .untilAsserted(
-              () ->
-                  client
-                      .put(path + "?timeout=" + timeout, "x")
-                      .expectProblem(503, "quorum-not-met"));
+          .untilAsserted(() ->
+              client.put(path + "?timeout=" + timeout, "x").expectProblem(503, "quorum-not-met"));
     }
     client.get(impatient).expectProblem(503, "quorum-not-met");
   }

@@ -44,14 +44,13 @@ class CorruptionIT {
 
     await("all replicas to be repaired on " + node.id())
         .pollInterval(Duration.ofMillis(300))
-        .untilAsserted(
-            () -> {
-              for (int i = 0; i < 10; i++) {
-                assertThat(NodeContents.of(node, path(i)))
-                    .hasSize(3)
-                    .allSatisfy(copy -> assertThat(copy.versions()).hasSize(1));
-              }
-            });
+        .untilAsserted(() -> {
+          for (int i = 0; i < 10; i++) {
+            assertThat(NodeContents.of(node, path(i)))
+                .hasSize(3)
+                .allSatisfy(copy -> assertThat(copy.versions()).hasSize(1));
+          }
+        });
     assertThat(node.logSinceStart()).contains("the Raft log is damaged");
   }
 

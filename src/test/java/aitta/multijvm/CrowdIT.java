@@ -61,12 +61,11 @@ class CrowdIT {
         assertThat(second.ask("SET", "second", "served")).isEqualTo("+OK");
       }
       await("empty accounts on " + node.id())
-          .untilAsserted(
-              () ->
-                  assertThat(node.client().get("/metrics").text().lines())
-                      .filteredOn(line -> line.startsWith("aitta_memory_used_bytes"))
-                      .isNotEmpty()
-                      .allMatch(line -> line.endsWith(" 0.0")));
+          .untilAsserted(() ->
+              assertThat(node.client().get("/metrics").text().lines())
+                  .filteredOn(line -> line.startsWith("aitta_memory_used_bytes"))
+                  .isNotEmpty()
+                  .allMatch(line -> line.endsWith(" 0.0")));
     }
   }
 

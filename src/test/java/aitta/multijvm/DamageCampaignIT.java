@@ -256,15 +256,14 @@ class DamageCampaignIT {
     cluster.awaitAllUp();
     await("all ranges to resume")
         .pollInterval(Duration.ofSeconds(5))
-        .until(
-            () -> {
-              boolean areReadable =
-                  victims.stream().allMatch(item -> isReadable(cluster.node(0), item));
-              cluster.client(0).post("/v1/cluster/repair?accept-loss=true", "").expect(202);
-              return areReadable
-                  && cluster.nodes().stream()
-                      .allMatch(node -> TestCluster.self(node).path("catchingUp").asLong(1) == 0);
-            });
+        .until(() -> {
+          boolean areReadable =
+              victims.stream().allMatch(item -> isReadable(cluster.node(0), item));
+          cluster.client(0).post("/v1/cluster/repair?accept-loss=true", "").expect(202);
+          return areReadable
+              && cluster.nodes().stream()
+                  .allMatch(node -> TestCluster.self(node).path("catchingUp").asLong(1) == 0);
+        });
   }
 
   /** Extends a key until its token is so small that it is in the first range of the ring. */
@@ -466,24 +465,20 @@ class DamageCampaignIT {
     await("the scrub to end with nothing unreadable")
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.client(0).get("/v1/cluster/scrub").json().path("nodes"))
-                    .hasSize(3)
-                    .allMatch(
-                        node ->
-                            !node.path("running").asBoolean()
-                                && node.path("unreadable").isEmpty()));
+        .untilAsserted(() ->
+            assertThat(cluster.client(0).get("/v1/cluster/scrub").json().path("nodes"))
+                .hasSize(3)
+                .allMatch(node ->
+                    !node.path("running").asBoolean() && node.path("unreadable").isEmpty()));
   }
 
   private void awaitThreeCopies(Item item) {
     await("three copies of " + item.key())
         .pollDelay(Duration.ZERO)
-        .untilAsserted(
-            () ->
-                assertThat(NodeContents.of(cluster.node(0), item.path()))
-                    .hasSize(3)
-                    .allMatch(copy -> copy.versions().size() == 1));
+        .untilAsserted(() ->
+            assertThat(NodeContents.of(cluster.node(0), item.path()))
+                .hasSize(3)
+                .allMatch(copy -> copy.versions().size() == 1));
   }
 
   /** A node closes its ports while it reopens a damaged store. */

@@ -35,18 +35,17 @@ class DiagnosisIT {
         AittaClient client = TestClients.builder().node(cluster.node(1).url()).build()) {
       assertThat(redis.ask("SET", fresh, "x")).isEqualTo("+OK");
       await()
-          .untilAsserted(
-              () -> {
-                LeaderReport report = client.cluster().leaders();
-                LeaderReport.Database first = report.databases().get(0);
-                assertThat(first.database()).isZero();
-                assertThat(first.leader()).isNotNull();
-                assertThat(report.ranges())
-                    .filteredOn(range -> range.range() == first.range())
-                    .flatMap(LeaderReport.Range::followers)
-                    .extracting("lag")
-                    .containsExactly(0L, 0L);
-              });
+          .untilAsserted(() -> {
+            LeaderReport report = client.cluster().leaders();
+            LeaderReport.Database first = report.databases().get(0);
+            assertThat(first.database()).isZero();
+            assertThat(first.leader()).isNotNull();
+            assertThat(report.ranges())
+                .filteredOn(range -> range.range() == first.range())
+                .flatMap(LeaderReport.Range::followers)
+                .extracting("lag")
+                .containsExactly(0L, 0L);
+          });
       await().until(() -> client.cluster().okToStop("n2").ok());
       try {
         await().until(() -> client.cluster().reserveStop("n3").ok());
@@ -68,12 +67,11 @@ class DiagnosisIT {
     byte[] large = new byte[900_000];
     CommandLineRun aitta = new CommandLineRun(cluster.node(2).url());
     await()
-        .untilAsserted(
-            () -> {
-              cluster.client(0).put(Paths.key("barn", fresh), large, "User-Agent", "bulk/1.0");
-              assertThat(aitta.run("top --by bytes --limit 100 --once")).isZero();
-              assertThat(aitta.out()).contains("barn/" + fresh, "name=bulk/1.0");
-            });
+        .untilAsserted(() -> {
+          cluster.client(0).put(Paths.key("barn", fresh), large, "User-Agent", "bulk/1.0");
+          assertThat(aitta.run("top --by bytes --limit 100 --once")).isZero();
+          assertThat(aitta.out()).contains("barn/" + fresh, "name=bulk/1.0");
+        });
     cluster.client(0).get("/v1/cluster/top?by=size&limit=1").expectProblem(400, "invalid-request");
     assertThat(aitta.run("top --limit 0")).isEqualTo(2);
   }
@@ -88,16 +86,15 @@ class DiagnosisIT {
     try (AittaClient client = TestClients.builder().node(cluster.node(1).url()).build()) {
       await()
           .pollInterval(Duration.ofMillis(10))
-          .untilAsserted(
-              () -> {
-                cluster
-                    .client(0)
-                    .post("/v1/batch", batch, "Content-Type", "application/json")
-                    .expect(200);
-                assertThat(client.cluster().top(TopReport.Order.REQUESTS, 100).keys())
-                    .extracting(TopReport.Entry::key)
-                    .contains(fresh + "-1", fresh + "-2");
-              });
+          .untilAsserted(() -> {
+            cluster
+                .client(0)
+                .post("/v1/batch", batch, "Content-Type", "application/json")
+                .expect(200);
+            assertThat(client.cluster().top(TopReport.Order.REQUESTS, 100).keys())
+                .extracting(TopReport.Entry::key)
+                .contains(fresh + "-1", fresh + "-2");
+          });
     }
   }
 

@@ -52,11 +52,10 @@ class DiskSpaceIT {
         await("the data directory of " + node.id() + " to shrink")
             .atMost(LIMIT)
             .pollInterval(Duration.ofSeconds(1))
-            .untilAsserted(
-                () -> {
-                  assertThat(TestCluster.self(node).path("bytes").asLong()).isZero();
-                  assertThat(size(node.dataDir().toFile())).isLessThan(4L * PART_BYTES * 3 / 10);
-                });
+            .untilAsserted(() -> {
+              assertThat(TestCluster.self(node).path("bytes").asLong()).isZero();
+              assertThat(size(node.dataDir().toFile())).isLessThan(4L * PART_BYTES * 3 / 10);
+            });
       }
     }
   }
@@ -81,11 +80,10 @@ class DiskSpaceIT {
           .atMost(LIMIT)
           .during(Duration.ofSeconds(10))
           .pollInterval(Duration.ofMillis(500))
-          .until(
-              () -> {
-                disk.fill(RESERVE - PART_BYTES * 5 / 4);
-                return TestCluster.self(node).path("diskFull").asBoolean();
-              });
+          .until(() -> {
+            disk.fill(RESERVE - PART_BYTES * 5 / 4);
+            return TestCluster.self(node).path("diskFull").asBoolean();
+          });
       for (String bucket : List.of("deleted", "redis-0")) {
         assertThat(put(node, bucket, "?timeout=5s").expect(503).json().path("title").asText())
             .contains("disk is full");

@@ -84,10 +84,9 @@ class DynamoPaperIT {
 
   private void awaitOnAllOwners(TestNode observer, String etag) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(NodeContents.of(observer, cart))
-                    .hasSize(3)
-                    .allMatch(copy -> copy.versions().contains(etag)));
+        .untilAsserted(() ->
+            assertThat(NodeContents.of(observer, cart))
+                .hasSize(3)
+                .allMatch(copy -> copy.versions().contains(etag)));
   }
 }

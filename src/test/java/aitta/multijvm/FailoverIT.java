@@ -175,17 +175,16 @@ class FailoverIT {
                     one -> one.getKey().port(),
                     TreeMap::new,
                     Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
-    byPort.forEach(
-        (port, millis) -> {
-          List<Long> sorted = millis.stream().sorted().toList();
-          System.out.printf(
-              "%s: half of %d within %d ms, 90 %% %d, all %d%n",
-              port,
-              sorted.size(),
-              sorted.get(sorted.size() / 2),
-              sorted.get(sorted.size() * 9 / 10),
-              sorted.get(sorted.size() - 1));
-        });
+    byPort.forEach((port, millis) -> {
+      List<Long> sorted = millis.stream().sorted().toList();
+      System.out.printf(
+          "%s: half of %d within %d ms, 90 %% %d, all %d%n",
+          port,
+          sorted.size(),
+          sorted.get(sorted.size() / 2),
+          sorted.get(sorted.size() * 9 / 10),
+          sorted.get(sorted.size() - 1));
+    });
     System.out.println(answered + " additions answered");
   }
 }

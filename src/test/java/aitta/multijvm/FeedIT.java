@@ -86,11 +86,10 @@ class FeedIT {
       if (!isStrong) {
         // The feed reads one owner of each range, and that owner may still be receiving hints.
         await("the feed's owners to have all writes")
-            .untilAsserted(
-                () -> {
-                  reader.follow("0s");
-                  assertThat(reader.etags()).isEqualTo(listed);
-                });
+            .untilAsserted(() -> {
+              reader.follow("0s");
+              assertThat(reader.etags()).isEqualTo(listed);
+            });
       }
       await("the end of a feed").until(() -> reader.follow("0s"));
       System.out.println("a reader of " + listed.size() + " keys had " + reader);

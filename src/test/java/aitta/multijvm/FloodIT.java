@@ -210,12 +210,11 @@ class FloodIT {
   private void assertRecovered(byte[] value) {
     for (TestNode node : cluster.nodes()) {
       await("empty accounts on " + node.id())
-          .untilAsserted(
-              () ->
-                  assertThat(node.client().get("/metrics").text().lines())
-                      .filteredOn(line -> line.startsWith("aitta_memory_used_bytes"))
-                      .isNotEmpty()
-                      .allMatch(line -> line.endsWith(" 0.0")));
+          .untilAsserted(() ->
+              assertThat(node.client().get("/metrics").text().lines())
+                  .filteredOn(line -> line.startsWith("aitta_memory_used_bytes"))
+                  .isNotEmpty()
+                  .allMatch(line -> line.endsWith(" 0.0")));
       node.client().put(Paths.key(bucket, node.id()) + "?w=all", value).expect(204);
       assertThat(node.logSinceStart()).doesNotContain("OutOfMemoryError");
     }

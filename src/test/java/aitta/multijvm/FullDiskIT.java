@@ -75,13 +75,12 @@ class FullDiskIT {
     cluster.client(0).put(path(ownedKey), "meanwhile").expect(204);
     await("the node to return the missed writes with r=one")
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () -> {
-              for (int i = 0; i < KEYS; i++) {
-                assertThat(full.client().get(path(i) + "?r=one").expect(200).text())
-                    .isEqualTo("meanwhile");
-              }
-            });
+        .untilAsserted(() -> {
+          for (int i = 0; i < KEYS; i++) {
+            assertThat(full.client().get(path(i) + "?r=one").expect(200).text())
+                .isEqualTo("meanwhile");
+          }
+        });
   }
 
   private String path(int key) {

@@ -111,17 +111,16 @@ class GrowthIT {
     Map<Integer, Long> before = new HashMap<>();
     await("a transfer to make progress")
         .pollInterval(Duration.ofMillis(200))
-        .until(
-            () -> {
-              boolean more = false;
-              for (JsonNode one : transfers(observer)) {
-                expectConsistent(one);
-                long done = one.path("bytesDone").asLong();
-                Long first = before.putIfAbsent(one.path("range").asInt(), done);
-                more |= first != null && done > first;
-              }
-              return more;
-            });
+        .until(() -> {
+          boolean more = false;
+          for (JsonNode one : transfers(observer)) {
+            expectConsistent(one);
+            long done = one.path("bytesDone").asLong();
+            Long first = before.putIfAbsent(one.path("range").asInt(), done);
+            more |= first != null && done > first;
+          }
+          return more;
+        });
   }
 
   private static void expectConsistent(JsonNode transfer) {
@@ -169,24 +168,20 @@ class GrowthIT {
     await("all ranges with two owners, as " + observer.id() + " sees it")
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        observer.client().get("/v1/cluster/ring").expect(200).json().path("ranges"))
-                    .hasSize(RANGES)
-                    .allSatisfy(range -> assertThat(range.path("owners")).hasSize(2)));
+        .untilAsserted(() ->
+            assertThat(observer.client().get("/v1/cluster/ring").expect(200).json().path("ranges"))
+                .hasSize(RANGES)
+                .allSatisfy(range -> assertThat(range.path("owners")).hasSize(2)));
   }
 
   private static void awaitCaughtUp(TestNode observer) {
     await("all replicas to have caught up, as " + observer.id() + " sees it")
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .untilAsserted(
-            () -> {
-              JsonNode nodes =
-                  observer.client().get("/v1/cluster").expect(200).json().path("nodes");
-              assertThat(nodes.findValuesAsText("id")).isEqualTo(List.of("n1", "n2"));
-              assertThat(nodes).allSatisfy(n -> assertThat(n.path("catchingUp").asInt(1)).isZero());
-            });
+        .untilAsserted(() -> {
+          JsonNode nodes = observer.client().get("/v1/cluster").expect(200).json().path("nodes");
+          assertThat(nodes.findValuesAsText("id")).isEqualTo(List.of("n1", "n2"));
+          assertThat(nodes).allSatisfy(n -> assertThat(n.path("catchingUp").asInt(1)).isZero());
+        });
   }
 }

@@ -219,16 +219,14 @@ class HandoffIT {
   private static void awaitCaughtUp(TestNode node) {
     await(node.id() + " to have caught up")
         .pollInterval(Duration.ofMillis(200))
-        .until(
-            () -> {
-              for (JsonNode one :
-                  node.client().get("/v1/cluster").expect(200).json().path("nodes")) {
-                if (one.path("id").asText().equals(node.id())) {
-                  return one.path("catchingUp").asInt(1) == 0;
-                }
-              }
-              return false;
-            });
+        .until(() -> {
+          for (JsonNode one : node.client().get("/v1/cluster").expect(200).json().path("nodes")) {
+            if (one.path("id").asText().equals(node.id())) {
+              return one.path("catchingUp").asInt(1) == 0;
+            }
+          }
+          return false;
+        });
   }
 
   /** Returns whether the node has left, and if so, checks that its process exits by itself. */

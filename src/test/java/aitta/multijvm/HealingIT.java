@@ -124,11 +124,10 @@ class HealingIT {
 
     for (String path : missed) {
       await("the copy of " + path + " at " + away.id())
-          .untilAsserted(
-              () ->
-                  assertThat(NodeContents.of(observer, path))
-                      .hasSize(3)
-                      .allSatisfy(copy -> assertThat(copy.versions()).hasSize(1)));
+          .untilAsserted(() ->
+              assertThat(NodeContents.of(observer, path))
+                  .hasSize(3)
+                  .allSatisfy(copy -> assertThat(copy.versions()).hasSize(1)));
     }
     assertThat(counter(observer, "keysRepaired")).as("keys repaired by anti-entropy").isPositive();
     for (int round = 0; round < 2; round++) {
@@ -153,11 +152,10 @@ class HealingIT {
   private static void awaitSameKeyCount(TestNode node, TestNode other) {
     await(node.id() + " to hold all keys")
         .pollInterval(Duration.ofMillis(200))
-        .untilAsserted(
-            () -> {
-              assertThat(keys(node)).isEqualTo(keys(other));
-              assertThat(TestCluster.self(node).path("catchingUp").asInt()).isZero();
-            });
+        .untilAsserted(() -> {
+          assertThat(keys(node)).isEqualTo(keys(other));
+          assertThat(TestCluster.self(node).path("catchingUp").asInt()).isZero();
+        });
   }
 
   /**
@@ -182,14 +180,13 @@ class HealingIT {
     AtomicReference<RepairCounters> since = new AtomicReference<>(RepairCounters.by(observer));
     await("a round of exchanges that repairs nothing")
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              RepairCounters now = RepairCounters.by(observer);
-              if (!now.sameAs(since.get())) {
-                since.set(now);
-              }
-              return now.oldestRun().compareTo(since.get().newestRun()) > 0;
-            });
+        .until(() -> {
+          RepairCounters now = RepairCounters.by(observer);
+          if (!now.sameAs(since.get())) {
+            since.set(now);
+          }
+          return now.oldestRun().compareTo(since.get().newestRun()) > 0;
+        });
     assertThat(inSync(observer)).isEqualTo(16);
   }
 

@@ -69,15 +69,12 @@ class HintHolderIT {
     TestNode.awaitAllReady(others);
     await("every owner to have only the new version of every key")
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () ->
-                etags.forEach(
-                    (i, etag) ->
-                        assertThat(NodeContents.of(others.get(i % 3), path(i)))
-                            .as("copies of key %d", i)
-                            .hasSize(3)
-                            .allSatisfy(
-                                copy -> assertThat(copy.versions()).containsExactly(etag))));
+        .untilAsserted(() ->
+            etags.forEach((i, etag) ->
+                assertThat(NodeContents.of(others.get(i % 3), path(i)))
+                    .as("copies of key %d", i)
+                    .hasSize(3)
+                    .allSatisfy(copy -> assertThat(copy.versions()).containsExactly(etag))));
     faults.cluster().awaitHintsDelivered();
     for (TestNode node : faults.cluster().nodes()) {
       for (int i = 0; i < KEYS; i++) {
@@ -93,14 +90,12 @@ class HintHolderIT {
   private static void awaitMiddleOfADelivery(TestNode holder, List<TestNode> targets) {
     await("the middle of a delivery")
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () ->
-                targets.stream()
-                    .map(TestNode::id)
-                    .anyMatch(
-                        target ->
-                            NodeContents.hintsDelivered(holder, target) > 0
-                                && NodeContents.hintsHeld(holder, target) > 0));
+        .until(() ->
+            targets.stream()
+                .map(TestNode::id)
+                .anyMatch(target ->
+                    NodeContents.hintsDelivered(holder, target) > 0
+                        && NodeContents.hintsHeld(holder, target) > 0));
   }
 
   private static String value(int i) {

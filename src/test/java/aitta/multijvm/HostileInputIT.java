@@ -53,11 +53,10 @@ class HostileInputIT {
       assertThat(node.isReady()).as("the node is ready").isTrue();
       int before = client.rounds();
       await("the well-behaved client to make progress")
-          .until(
-              () -> {
-                client.assertNoFailure();
-                return client.rounds() > before;
-              });
+          .until(() -> {
+            client.assertNoFailure();
+            return client.rounds() > before;
+          });
     }
     assertThat(node.log()).content().doesNotContain("OutOfMemoryError");
   }

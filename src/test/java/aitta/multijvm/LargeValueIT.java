@@ -77,11 +77,10 @@ class LargeValueIT {
     assertThat(statuses).containsKey(300);
     assertThat(List.of(300, 429, 503)).containsAll(statuses.keySet());
     assertThat(cluster.nodes())
-        .allSatisfy(
-            node -> {
-              assertThat(node.isRunning()).isTrue();
-              assertThat(node.log()).content().doesNotContain("OutOfMemoryError");
-            });
+        .allSatisfy(node -> {
+          assertThat(node.isRunning()).isTrue();
+          assertThat(node.log()).content().doesNotContain("OutOfMemoryError");
+        });
   }
 
   @Test
@@ -112,11 +111,10 @@ class LargeValueIT {
         Workers.start(clientCount, i -> write(cluster, i, new Random(seed[i]), size, each))) {
       await("the clients")
           .pollInterval(Duration.ofMillis(250))
-          .until(
-              () -> {
-                assertAllUp(cluster);
-                return clients.isDone();
-              });
+          .until(() -> {
+            assertAllUp(cluster);
+            return clients.isDone();
+          });
       clients.join();
     }
     Workers.inParallel(clientCount, i -> read(cluster, i, new Random(seed[i]), size, each));

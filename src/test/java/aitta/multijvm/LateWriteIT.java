@@ -202,14 +202,13 @@ class LateWriteIT {
 
       paused.pause();
       List<CompletableFuture<?>> calls = new ArrayList<>();
-      writes.forEach(
-          (key, options) ->
-              calls.add(
-                  client
-                      .async()
-                      .put(key, Value.text("first"), options)
-                      .thenCompose(done -> client.async().put(key, Value.text("second"), plain))
-                      .toCompletableFuture()));
+      writes.forEach((key, options) ->
+          calls.add(
+              client
+                  .async()
+                  .put(key, Value.text("first"), options)
+                  .thenCompose(done -> client.async().put(key, Value.text("second"), plain))
+                  .toCompletableFuture()));
       Faults.sleep(Duration.ofMillis(700));
       paused.resume();
 
@@ -218,12 +217,11 @@ class LateWriteIT {
         connection.read();
       }
       assertThat(writes.keySet())
-          .filteredOn(
-              key ->
-                  !direct
-                      .get(key, ReadOptions.DEFAULT.r(Quorum.ALL))
-                      .values()
-                      .equals(List.of(Value.text("second"))))
+          .filteredOn(key ->
+              !direct
+                  .get(key, ReadOptions.DEFAULT.r(Quorum.ALL))
+                  .values()
+                  .equals(List.of(Value.text("second"))))
           .isEmpty();
     }
   }
@@ -238,10 +236,8 @@ class LateWriteIT {
     String[] pairs = headers.toArray(String[]::new);
     RawHttpConnection first = unused.remove(request.path());
     if (first != null) {
-      Uncheck.run(
-          () ->
-              first.send(
-                  RawHttpConnection.request("PUT", request.target(), request.body(), pairs)));
+      Uncheck.run(() ->
+          first.send(RawHttpConnection.request("PUT", request.target(), request.body(), pairs)));
       return ScriptedResponse.DISCONNECT;
     }
     Reply reply = running.client().put(request.target(), request.text(), pairs);
@@ -254,10 +250,8 @@ class LateWriteIT {
     Faults.sleep(Duration.ofSeconds(TIMEOUT_SECONDS));
     // With a short timeout, a stop of the machine makes the observer refuse requests too.
     await()
-        .untilAsserted(
-            () ->
-                assertThat(TestCluster.statuses(observer))
-                    .containsEntry(paused.id(), "unreachable"));
+        .untilAsserted(() ->
+            assertThat(TestCluster.statuses(observer)).containsEntry(paused.id(), "unreachable"));
   }
 
   /** Writes a value, and retries while the key's range is electing a leader. */
@@ -270,11 +264,10 @@ class LateWriteIT {
   /** Repeats a command during an election or after a pause, which also closes the connection. */
   private static void awaitReply(TestNode node, String reply, String... command) {
     await()
-        .untilAsserted(
-            () -> {
-              try (RespClient client = node.redis()) {
-                assertThat(client.ask(command)).isEqualTo(reply);
-              }
-            });
+        .untilAsserted(() -> {
+          try (RespClient client = node.redis()) {
+            assertThat(client.ask(command)).isEqualTo(reply);
+          }
+        });
   }
 }

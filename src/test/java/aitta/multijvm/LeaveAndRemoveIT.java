@@ -62,11 +62,10 @@ class LeaveAndRemoveIT {
         Value value = Value.text("v" + i);
         // A write whose first owner is slow can be stored twice. Another write replaces both.
         await("a single version of " + key)
-            .until(
-                () -> {
-                  client.put(key, value, WriteOptions.DEFAULT.w("all"));
-                  return client.get(key, ReadOptions.DEFAULT.r("all")).values().size() == 1;
-                });
+            .until(() -> {
+              client.put(key, value, WriteOptions.DEFAULT.w("all"));
+              return client.get(key, ReadOptions.DEFAULT.r("all")).values().size() == 1;
+            });
       }
     }
   }
@@ -163,10 +162,9 @@ class LeaveAndRemoveIT {
     CommandLineRun aitta = aitta();
     try (AittaClient client = client()) {
       await("n1 to mark n2 as unreachable")
-          .until(
-              () ->
-                  client.cluster().status().nodes().stream()
-                      .anyMatch(n -> n.id().equals("n2") && n.status() == Status.UNREACHABLE));
+          .until(() ->
+              client.cluster().status().nodes().stream()
+                  .anyMatch(n -> n.id().equals("n2") && n.status() == Status.UNREACHABLE));
       JsonNode missing =
           cluster
               .client(0)

@@ -103,17 +103,16 @@ class MembershipChurnIT {
   private static void awaitMoving(TestNode observer, String to) {
     await("ranges to start moving to " + to)
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              for (JsonNode range :
-                  observer.client().get("/v1/cluster/ring").expect(200).json().path("ranges")) {
-                if (range.path("pending").toString().contains('"' + to + '"')
-                    || range.path("owners").toString().contains('"' + to + '"')) {
-                  return true;
-                }
-              }
-              return false;
-            });
+        .until(() -> {
+          for (JsonNode range :
+              observer.client().get("/v1/cluster/ring").expect(200).json().path("ranges")) {
+            if (range.path("pending").toString().contains('"' + to + '"')
+                || range.path("owners").toString().contains('"' + to + '"')) {
+              return true;
+            }
+          }
+          return false;
+        });
   }
 
   private static void expectLeft(TestNode leaver) {
@@ -172,12 +171,11 @@ class MembershipChurnIT {
     List<TestNode> left = new ArrayList<>(leavers);
     await("one of " + leavers + " to remain a member")
         .pollInterval(Duration.ofMillis(250))
-        .until(
-            () -> {
-              Set<String> members = TestCluster.statuses(observer).keySet();
-              left.removeIf(node -> !members.contains(node.id()));
-              return left.size() == 1;
-            });
+        .until(() -> {
+          Set<String> members = TestCluster.statuses(observer).keySet();
+          left.removeIf(node -> !members.contains(node.id()));
+          return left.size() == 1;
+        });
     return left.get(0);
   }
 

@@ -73,13 +73,12 @@ class OldReplicaIT {
           .pollInterval(Duration.ofMillis(500))
           .until(() -> readAll(observer) == KEYS);
       await("every copy of " + observer.id())
-          .untilAsserted(
-              () -> {
-                for (RegisterLedger ledger : ledgers) {
-                  Reply reply = observer.client().get(ledger.key() + "?r=one");
-                  assertThat(reply.expect(200).text()).isEqualTo("fourth");
-                }
-              });
+          .untilAsserted(() -> {
+            for (RegisterLedger ledger : ledgers) {
+              Reply reply = observer.client().get(ledger.key() + "?r=one");
+              assertThat(reply.expect(200).text()).isEqualTo("fourth");
+            }
+          });
     }
   }
 

@@ -99,11 +99,10 @@ class RealDataIT {
     await("records that " + victim.id() + " missed")
         .atMost(Duration.ofNanos(Math.max(1_000_000_000L, deadline - System.nanoTime())))
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () -> {
-              wrong.retainAll(wrongAt(victim, "kill-", wrong));
-              assertThat(wrong).as("records missing on %s", victim.id()).isEmpty();
-            });
+        .untilAsserted(() -> {
+          wrong.retainAll(wrongAt(victim, "kill-", wrong));
+          assertThat(wrong).as("records missing on %s", victim.id()).isEmpty();
+        });
   }
 
   @Test
@@ -139,11 +138,10 @@ class RealDataIT {
       wrong.addAll(range(records.size()));
       await("every record at " + owner.id())
           .pollInterval(Duration.ofSeconds(1))
-          .untilAsserted(
-              () -> {
-                removeValidRecords(owner, wrong, acknowledged, attempted);
-                assertThat(wrong).as("records missing on %s", owner.id()).isEmpty();
-              });
+          .untilAsserted(() -> {
+            removeValidRecords(owner, wrong, acknowledged, attempted);
+            assertThat(wrong).as("records missing on %s", owner.id()).isEmpty();
+          });
     }
   }
 
@@ -250,13 +248,12 @@ class RealDataIT {
     await("records that " + node.id() + " missed, see " + node.log())
         .atMost(Duration.ofNanos(deadline - System.nanoTime()))
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              List<Integer> fresh = unread.subList(0, Math.min(100, unread.size()));
-              boolean allThere = wrongAt(node, prefix, fresh).isEmpty();
-              fresh.clear();
-              return allThere;
-            });
+        .until(() -> {
+          List<Integer> fresh = unread.subList(0, Math.min(100, unread.size()));
+          boolean allThere = wrongAt(node, prefix, fresh).isEmpty();
+          fresh.clear();
+          return allThere;
+        });
   }
 
   /** Returns the indexes of the records that are missing or different in the node's own replica. */
@@ -319,10 +316,9 @@ class RealDataIT {
     }
     if (reply.status() == 300) {
       return reply.siblings().stream()
-          .allMatch(
-              sibling ->
-                  Arrays.equals(sibling.value(), record.value(attempted))
-                      || Arrays.equals(sibling.value(), record.value(acknowledged)));
+          .allMatch(sibling ->
+              Arrays.equals(sibling.value(), record.value(attempted))
+                  || Arrays.equals(sibling.value(), record.value(acknowledged)));
     }
     return reply.status() == 200
         && (Arrays.equals(reply.body(), record.value(attempted))

@@ -91,11 +91,10 @@ class RestartIT {
     Files.move(away, state);
     await("writes")
         .pollInterval(Duration.ofMillis(200))
-        .until(
-            () ->
-                node.logSinceStart().contains("accepts no writes until it is opened again")
-                    && node.isReady()
-                    && node.client().put(Paths.key("single", "after"), "2").status() == 204);
+        .until(() ->
+            node.logSinceStart().contains("accepts no writes until it is opened again")
+                && node.isReady()
+                && node.client().put(Paths.key("single", "after"), "2").status() == 204);
   }
 
   @Test
@@ -134,24 +133,22 @@ class RestartIT {
       back.client().put(Paths.key("restart", "new" + i), "by " + back.id()).expect(204);
     }
     await("the restarted node to receive the writes that it missed")
-        .untilAsserted(
-            () -> {
-              assertThat(living).allMatch(node -> NodeContents.hintsHeld(node, back.id()) == 0);
-              assertThat(back.client().get(meanwhile).expect(200).text()).isEqualTo("meanwhile");
-              // With r=one, the node reads its own replica of the keys that it owns.
-              for (int i = 0; i < 40; i++) {
-                String path = Paths.key("restart", "missed" + i) + "?r=one";
-                assertThat(back.client().get(path).expect(200).text()).isEqualTo("m" + i);
-              }
-            });
+        .untilAsserted(() -> {
+          assertThat(living).allMatch(node -> NodeContents.hintsHeld(node, back.id()) == 0);
+          assertThat(back.client().get(meanwhile).expect(200).text()).isEqualTo("meanwhile");
+          // With r=one, the node reads its own replica of the keys that it owns.
+          for (int i = 0; i < 40; i++) {
+            String path = Paths.key("restart", "missed" + i) + "?r=one";
+            assertThat(back.client().get(path).expect(200).text()).isEqualTo("m" + i);
+          }
+        });
     assertThat(living).anyMatch(node -> NodeContents.hintsHeld(node, "n4") > 0);
     for (TestNode observer : cluster.nodes().subList(0, 3)) {
       await(observer.id() + " to see " + back.id() + " up")
-          .untilAsserted(
-              () ->
-                  assertThat(TestCluster.statuses(observer))
-                      .containsEntry(back.id(), "up")
-                      .containsEntry("n4", "unreachable"));
+          .untilAsserted(() ->
+              assertThat(TestCluster.statuses(observer))
+                  .containsEntry(back.id(), "up")
+                  .containsEntry("n4", "unreachable"));
     }
   }
 

@@ -111,11 +111,10 @@ class SecureClusterIT {
     nodes.run(0, admin, load + " --warmup 0s --bucket shop-2 --quiet --conflicts latest");
     nodes.run(1, shop, load + " --warmup 0s --bucket barn --quiet --conflicts keep");
     await("all nodes to be up")
-        .untilAsserted(
-            () -> {
-              JsonNode cluster = Json.MAPPER.readTree(nodes.run(0, shop, "status -o json"));
-              assertThat(cluster.toString()).contains("\"up\"").doesNotContain("\"unreachable\"");
-            });
+        .untilAsserted(() -> {
+          JsonNode cluster = Json.MAPPER.readTree(nodes.run(0, shop, "status -o json"));
+          assertThat(cluster.toString()).contains("\"up\"").doesNotContain("\"unreachable\"");
+        });
   }
 
   @Test
@@ -248,10 +247,9 @@ class SecureClusterIT {
   private static void awaitMore(Workers.Running<Integer> working, AtomicIntegerArray done) {
     int[] targets = IntStream.range(0, done.length()).map(i -> done.get(i) + 30).toArray();
     await("requests to continue")
-        .until(
-            () ->
-                working.futures().stream().anyMatch(Future::isDone)
-                    || IntStream.range(0, targets.length).allMatch(i -> done.get(i) >= targets[i]));
+        .until(() ->
+            working.futures().stream().anyMatch(Future::isDone)
+                || IntStream.range(0, targets.length).allMatch(i -> done.get(i) >= targets[i]));
     if (working.isDone()) {
       working.join(); // Rethrows the worker's failure.
     }
@@ -260,11 +258,10 @@ class SecureClusterIT {
   private static void awaitStatus(String token, String status) {
     for (TestNode node : nodes.cluster.nodes()) {
       await(node + " to answer " + status)
-          .until(
-              () ->
-                  nodes
-                      .ask(node, "GET /v1/cluster/locate?bucket=shop-1&key=b", token)
-                      .startsWith("HTTP/1.1 " + status));
+          .until(() ->
+              nodes
+                  .ask(node, "GET /v1/cluster/locate?bucket=shop-1&key=b", token)
+                  .startsWith("HTTP/1.1 " + status));
     }
   }
 
@@ -297,11 +294,8 @@ class SecureClusterIT {
     node.start();
     await("the restarted node to read from all owners")
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(
-            () ->
-                nodes
-                    .ask(node, FROM_ALL + "&" + SHORT_TIMEOUT, admin)
-                    .contains("Aitta-Quorum: 3/3"));
+        .until(() ->
+            nodes.ask(node, FROM_ALL + "&" + SHORT_TIMEOUT, admin).contains("Aitta-Quorum: 3/3"));
   }
 
   @Test
@@ -322,10 +316,9 @@ class SecureClusterIT {
     String credentials = " --ca " + nodes.authority.authorities() + " --token " + shop;
     // On a slow machine the deadline may leave no time for even one attempt.
     await("the command line to report the expired certificate")
-        .until(
-            () ->
-                aitta.run("get barn rye --deadline 2s" + credentials) == 6
-                    && aitta.err().contains("its certificate has expired"));
+        .until(() ->
+            aitta.run("get barn rye --deadline 2s" + credentials) == 6
+                && aitta.err().contains("its certificate has expired"));
     // A scraper that skips certificate checks, like curl -k, can still read the expiry metric.
     assertThat(nodes.askWithoutVerification(node, "GET /metrics", shop))
         .containsPattern("aitta_security_certificate_expiry_seconds -[0-9]");
@@ -354,12 +347,11 @@ class SecureClusterIT {
     assertThat(events).anyMatch(event -> is(event, "shop", rye, "forbidden"));
     assertThat(events).anyMatch(event -> is(event, null, rye, "unauthenticated"));
     assertThat(events)
-        .allSatisfy(
-            event -> {
-              assertThat(event.path("time").asText()).startsWith("20");
-              assertThat(event.path("remote").asText()).startsWith("127.0.0.1:");
-              assertThat(event.path("requestId").asText()).isNotEmpty();
-            });
+        .allSatisfy(event -> {
+          assertThat(event.path("time").asText()).startsWith("20");
+          assertThat(event.path("remote").asText()).startsWith("127.0.0.1:");
+          assertThat(event.path("requestId").asText()).isNotEmpty();
+        });
   }
 
   @Test

@@ -152,11 +152,10 @@ class StayDeletedIT {
     Reply[] answer = new Reply[1];
     await("an answer of " + node.id())
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .until(
-            () -> {
-              answer[0] = node.client().get(path + "?" + SHORT_TIMEOUT);
-              return answer[0].status() != 503;
-            });
+        .until(() -> {
+          answer[0] = node.client().get(path + "?" + SHORT_TIMEOUT);
+          return answer[0].status() != 503;
+        });
     return answer[0];
   }
 }

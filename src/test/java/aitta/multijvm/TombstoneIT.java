@@ -42,11 +42,10 @@ class TombstoneIT {
     deleteEven(cluster);
     await("tombstones to be kept while an owner is down")
         .during(Duration.ofSeconds(5))
-        .until(
-            () ->
-                // Check both live nodes, because either may be the first owner or hold the hint.
-                evenFrom(0).allMatch(i -> hasTombstone(cluster.node(0), i))
-                    && evenFrom(0).allMatch(i -> hasTombstone(cluster.node(1), i)));
+        .until(() ->
+            // Check both live nodes, because either may be the first owner or hold the hint.
+            evenFrom(0).allMatch(i -> hasTombstone(cluster.node(0), i))
+                && evenFrom(0).allMatch(i -> hasTombstone(cluster.node(1), i)));
 
     away.startAndAwaitReady();
     cluster.client(1).put(path(0), "again").expect(204);

@@ -151,10 +151,8 @@ class VolumeSnapshotIT {
 
     // If the restored node votes, the two nodes elect leaders that lack the acknowledged writes.
     polling("an alert or a write")
-        .until(
-            () ->
-                criticalAlerts(lagging).contains("rolled-back")
-                    || tryWrites(lagging, attempts) > 0);
+        .until(() ->
+            criticalAlerts(lagging).contains("rolled-back") || tryWrites(lagging, attempts) > 0);
     long written = tryWrites(lagging, attempts);
     leader.startAndAwaitReady();
 
@@ -221,11 +219,10 @@ class VolumeSnapshotIT {
   private static long tryWrites(TestNode node, List<String> keys) {
     List<CompletableFuture<Reply>> replies =
         keys.stream()
-            .map(
-                key ->
-                    CompletableFuture.supplyAsync(
-                        () -> node.client().put(key + "?" + SHORT_TIMEOUT, key),
-                        task -> new Thread(task).start()))
+            .map(key ->
+                CompletableFuture.supplyAsync(
+                    () -> node.client().put(key + "?" + SHORT_TIMEOUT, key),
+                    task -> new Thread(task).start()))
             .toList();
     return replies.stream().filter(reply -> reply.join().status() == 204).count();
   }
@@ -282,14 +279,13 @@ class VolumeSnapshotIT {
 
   private static void awaitFollowersUpToDate(TestNode node) {
     polling("both followers of every range to have all entries")
-        .untilAsserted(
-            () -> {
-              JsonNode report = node.client().get("/v1/cluster/leaders").json();
-              assertThat(report.findValuesAsText("lag"))
-                  .as("%s", report)
-                  .hasSize(2 * RANGES)
-                  .containsOnly("0");
-            });
+        .untilAsserted(() -> {
+          JsonNode report = node.client().get("/v1/cluster/leaders").json();
+          assertThat(report.findValuesAsText("lag"))
+              .as("%s", report)
+              .hasSize(2 * RANGES)
+              .containsOnly("0");
+        });
   }
 
   /** Returns the keys and values of {@link #BUCKET} in the data directory of a stopped node. */

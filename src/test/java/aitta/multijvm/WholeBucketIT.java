@@ -47,10 +47,9 @@ class WholeBucketIT {
               .mapToObj(i -> BatchOperation.put(Key.of(bucket, "k" + i), Value.text("v")))
               .toList();
       await()
-          .until(
-              () ->
-                  client.batch(puts, BatchOptions.DEFAULT.w(w)).stream()
-                      .noneMatch(BatchResult.Failed.class::isInstance));
+          .until(() ->
+              client.batch(puts, BatchOptions.DEFAULT.w(w)).stream()
+                  .noneMatch(BatchResult.Failed.class::isInstance));
     }
   }
 
@@ -117,29 +116,25 @@ class WholeBucketIT {
     TestNode third = cluster.addNode("n3");
     third.start();
     CompletableFuture<Void> moved =
-        CompletableFuture.runAsync(
-            () -> {
-              third.awaitReady();
-              RingChecks.awaitAtTarget(third, Set.of("n1", "n2", "n3"), 1);
-              await()
-                  .until(
-                      () ->
-                          cluster.nodes().stream()
-                                  .mapToLong(node -> TestCluster.self(node).path("keys").asLong())
-                                  .sum()
-                              == 2 * KEYS);
-            });
+        CompletableFuture.runAsync(() -> {
+          third.awaitReady();
+          RingChecks.awaitAtTarget(third, Set.of("n1", "n2", "n3"), 1);
+          await()
+              .until(() ->
+                  cluster.nodes().stream()
+                          .mapToLong(node -> TestCluster.self(node).path("keys").asLong())
+                          .sum()
+                      == 2 * KEYS);
+        });
     await()
         .ignoreExceptionsInstanceOf(AittaException.class)
-        .until(
-            () -> {
-              assertThat(sizes(client)).containsExactly(KEYS, KEYS);
-              for (String bucket : List.of("barn", "locks")) {
-                assertThat(client.buckets().keys(bucket, ListOptions.DEFAULT).count())
-                    .isEqualTo(KEYS);
-              }
-              return moved.isDone();
-            });
+        .until(() -> {
+          assertThat(sizes(client)).containsExactly(KEYS, KEYS);
+          for (String bucket : List.of("barn", "locks")) {
+            assertThat(client.buckets().keys(bucket, ListOptions.DEFAULT).count()).isEqualTo(KEYS);
+          }
+          return moved.isDone();
+        });
     moved.join();
   }
 

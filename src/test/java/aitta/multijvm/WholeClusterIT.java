@@ -227,11 +227,10 @@ class WholeClusterIT {
         await("three copies of " + path)
             .pollDelay(Duration.ZERO)
             .pollInterval(Duration.ofMillis(200))
-            .untilAsserted(
-                () ->
-                    assertThat(NodeContents.of(observer, path))
-                        .hasSize(3)
-                        .allSatisfy(copy -> assertThat(copy.versions()).isNotEmpty()));
+            .untilAsserted(() ->
+                assertThat(NodeContents.of(observer, path))
+                    .hasSize(3)
+                    .allSatisfy(copy -> assertThat(copy.versions()).isNotEmpty()));
       }
     }
   }

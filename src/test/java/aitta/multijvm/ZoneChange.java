@@ -40,16 +40,15 @@ final class ZoneChange {
     await("the replica counts of the nodes, as " + observer.id() + " sees them")
         .pollInterval(Duration.ofMillis(250))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .untilAsserted(
-            () -> {
-              Map<String, Integer> shares = new TreeMap<>();
-              JsonNode ring = observer.client().get("/v1/cluster/ring").expect(200).json();
-              for (JsonNode range : ring.path("ranges")) {
-                assertThat(range.path("pending")).isEmpty();
-                assertThat(range.path("owners")).hasSize(REPLICAS);
-                range.path("owners").forEach(one -> shares.merge(one.asText(), 1, Integer::sum));
-              }
-              expected.accept(shares);
-            });
+        .untilAsserted(() -> {
+          Map<String, Integer> shares = new TreeMap<>();
+          JsonNode ring = observer.client().get("/v1/cluster/ring").expect(200).json();
+          for (JsonNode range : ring.path("ranges")) {
+            assertThat(range.path("pending")).isEmpty();
+            assertThat(range.path("owners")).hasSize(REPLICAS);
+            range.path("owners").forEach(one -> shares.merge(one.asText(), 1, Integer::sum));
+          }
+          expected.accept(shares);
+        });
   }
 }

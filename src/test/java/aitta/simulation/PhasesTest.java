@@ -352,10 +352,8 @@ class PhasesTest extends SimulationTestBase {
   private List<Key> keysOf(SimulatedNode node) {
     Set<Integer> ranges = new HashSet<>();
     return KEYS.stream()
-        .filter(
-            key ->
-                cluster.ownersOf(key).get(0) == node
-                    && ranges.add(key.range(SimulatedCluster.RANGES)))
+        .filter(key ->
+            cluster.ownersOf(key).get(0) == node && ranges.add(key.range(SimulatedCluster.RANGES)))
         .map(key -> StrongScenarios.objects(key).get(0))
         .toList();
   }

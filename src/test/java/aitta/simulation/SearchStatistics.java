@@ -64,12 +64,11 @@ final class SearchStatistics {
       audit.findings().forEach(finding -> findings.merge(finding.check(), 1L, Long::sum));
       audit
           .exemptions()
-          .forEach(
-              (exemption, count) -> {
-                exemptions.merge(exemption, count, Long::sum);
-                exemptRuns.merge(exemption, 1L, Long::sum);
-                examples.putIfAbsent(exemption, schedule);
-              });
+          .forEach((exemption, count) -> {
+            exemptions.merge(exemption, count, Long::sum);
+            exemptRuns.merge(exemption, 1L, Long::sum);
+            examples.putIfAbsent(exemption, schedule);
+          });
     }
   }
 
@@ -79,11 +78,10 @@ final class SearchStatistics {
 
   synchronized void print(PrintStream out) {
     out.printf("%n%-26s %10s %8s %8s%n", "scenario", "runs", "failed", "seconds");
-    rows.forEach(
-        (scenario, row) ->
-            out.printf(
-                "%-26s %10d %8d %8d%n",
-                Names.of(scenario), row.started, row.failed, row.nanos / 1_000_000_000));
+    rows.forEach((scenario, row) ->
+        out.printf(
+            "%-26s %10d %8d %8d%n",
+            Names.of(scenario), row.started, row.failed, row.nanos / 1_000_000_000));
     out.printf("%n%-26s %10s %8s  %s%n", "check", "evaluated", "failed", "guarantees");
     for (Check check : Check.values()) {
       out.printf(

@@ -246,10 +246,8 @@ final class Simulation {
   private void acceptLostLogsOfSingleOwners() {
     present().stream()
         .filter(SimulatedNode::isUp)
-        .forEach(
-            node ->
-                node.process()
-                    .acceptLostLogs(range -> cluster.ownersOf(range).equals(List.of(node))));
+        .forEach(node ->
+            node.process().acceptLostLogs(range -> cluster.ownersOf(range).equals(List.of(node))));
   }
 
   /**
@@ -262,10 +260,9 @@ final class Simulation {
         && present().stream()
             .anyMatch(node -> newest.before().contains(node.id) && node.hasLostDisk())
         && present().stream()
-            .allMatch(
-                node ->
-                    node.isUp()
-                        && node.process().state().replicaSetOf(range).epoch() < newest.epoch())) {
+            .allMatch(node ->
+                node.isUp()
+                    && node.process().state().replicaSetOf(range).epoch() < newest.epoch())) {
       cluster.log(() -> "no node remembers " + newest);
       cluster.decidedSets().forgetNewest(range);
     }

@@ -103,15 +103,14 @@ class SimulationTest extends SimulationTestBase {
     List<RangeMessage.Piece> followedByMore = new ArrayList<>();
     Supplier<BugHooks> observer =
         () ->
-            BugHooks.rewritingResponses(
-                (node, request, reply) -> {
-                  if (reply instanceof RangeMessage.Piece piece
-                      && !piece.siblings().isEmpty()
-                      && piece.nextBytes() > 0) {
-                    followedByMore.add(piece);
-                  }
-                  return reply;
-                });
+            BugHooks.rewritingResponses((node, request, reply) -> {
+              if (reply instanceof RangeMessage.Piece piece
+                  && !piece.siblings().isEmpty()
+                  && piece.nextBytes() > 0) {
+                followedByMore.add(piece);
+              }
+              return reply;
+            });
     assertThat(Simulation.run(world, Scenario.REFILL.plan(1), observer).findings()).isEmpty();
     assertThat(followedByMore).hasSizeGreaterThan(1);
   }
@@ -121,18 +120,17 @@ class SimulationTest extends SimulationTestBase {
     AtomicInteger responses = new AtomicInteger();
     Supplier<BugHooks> congestion =
         () ->
-            BugHooks.rewritingResponses(
-                (node, request, reply) -> {
-                  boolean isRepeatable =
-                      !(request instanceof StrongMessage.ForwardToLeader forward)
-                          || forward.request().mayRepeat();
-                  boolean mayBeLarge =
-                      reply instanceof EventualMessage.DataReply
-                          || reply instanceof PeerMessage.Forwarded;
-                  return isRepeatable && mayBeLarge && responses.getAndIncrement() % 10 < 6
-                      ? DroppedResponse.noticeFor(reply)
-                      : reply;
-                });
+            BugHooks.rewritingResponses((node, request, reply) -> {
+              boolean isRepeatable =
+                  !(request instanceof StrongMessage.ForwardToLeader forward)
+                      || forward.request().mayRepeat();
+              boolean mayBeLarge =
+                  reply instanceof EventualMessage.DataReply
+                      || reply instanceof PeerMessage.Forwarded;
+              return isRepeatable && mayBeLarge && responses.getAndIncrement() % 10 < 6
+                  ? DroppedResponse.noticeFor(reply)
+                  : reply;
+            });
     assertThat(Simulation.run(world, Scenario.FAILED_LINKS.plan(1), congestion).findings())
         .isEmpty();
     assertThat(responses).hasValueGreaterThan(10);

@@ -130,9 +130,8 @@ class SlowDiskTest extends SimulationTestBase {
   }
 
   private void assertSlowDisks(Set<NodeId> expected) {
-    owners.forEach(
-        node ->
-            assertThat(node.process().peers().phases().notServing().keySet()).isEqualTo(expected));
+    owners.forEach(node ->
+        assertThat(node.process().peers().phases().notServing().keySet()).isEqualTo(expected));
   }
 
   /** Returns whether a write has succeeded within 50 ms. */

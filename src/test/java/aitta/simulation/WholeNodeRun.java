@@ -327,10 +327,8 @@ public final class WholeNodeRun {
     for (int restarts = 0; !awaitAllUp(); restarts++) {
       Optional<WholeNode> stranded =
           nodes.stream()
-              .filter(
-                  node ->
-                      nodes.stream()
-                          .anyMatch(other -> node.gossip().isStrandedFrom(other.gossip())))
+              .filter(node ->
+                  nodes.stream().anyMatch(other -> node.gossip().isStrandedFrom(other.gossip())))
               .min(Comparator.comparingLong(this::timesListed));
       if (!audit.exempts(
           Exemption.STRANDED_NODE, stranded.isPresent() && restarts < nodes.size())) {
@@ -338,13 +336,11 @@ public final class WholeNodeRun {
             Check.ALL_UP,
             "the members are "
                 + nodes.stream()
-                    .map(
-                        node ->
-                            node.gossip().members().stream()
-                                .map(
-                                    member ->
-                                        member.node() + "#" + member.uid() + " " + member.status())
-                                .toList())
+                    .map(node ->
+                        node.gossip().members().stream()
+                            .map(member ->
+                                member.node() + "#" + member.uid() + " " + member.status())
+                            .toList())
                     .toList());
         return;
       }
@@ -359,10 +355,9 @@ public final class WholeNodeRun {
       timeline.runUntil(timeline.now() + SECOND);
       if (audit.isClean()
           && nodes.stream()
-              .allMatch(
-                  node ->
-                      timesListed(node) == nodes.size()
-                          && node.context().view().get().outsiders().isEmpty())) {
+              .allMatch(node ->
+                  timesListed(node) == nodes.size()
+                      && node.context().view().get().outsiders().isEmpty())) {
         return true;
       }
     }
@@ -431,13 +426,11 @@ public final class WholeNodeRun {
   }
 
   private void checkThatRemovedNodesHaveStopped() {
-    removers.forEach(
-        (removed, remover) ->
-            audit.require(
-                Check.REMOVED_STAYS_OUT,
-                !remover.isReady() || !removed.isReady() && remover.ring().isRemoved(removed.id),
-                () ->
-                    removed.id + " serves or is a member, although " + remover.id + " removed it"));
+    removers.forEach((removed, remover) ->
+        audit.require(
+            Check.REMOVED_STAYS_OUT,
+            !remover.isReady() || !removed.isReady() && remover.ring().isRemoved(removed.id),
+            () -> removed.id + " serves or is a member, although " + remover.id + " removed it"));
   }
 
   private void checkThatSecondClusterStops() {

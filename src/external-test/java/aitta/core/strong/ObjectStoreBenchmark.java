@@ -49,11 +49,10 @@ public class ObjectStoreBenchmark {
     }
     for (int i = 0; i < KEYS; i++) {
       int key = i;
-      decided.run(
-          objects -> {
-            objects.setValue(values[key], value, ObjectStore.NEVER);
-            objects.fields(others[key], ObjectType.MAP).put(field, value);
-          });
+      decided.run(objects -> {
+        objects.setValue(values[key], value, ObjectStore.NEVER);
+        objects.fields(others[key], ObjectType.MAP).put(field, value);
+      });
     }
   }
 
@@ -76,22 +75,20 @@ public class ObjectStoreBenchmark {
   @Benchmark
   @OperationsPerInvocation(IN_ENTRY)
   public Object set() {
-    return entry(
-        (objects, key) -> {
-          objects.setValue(values[key], value, ObjectStore.NEVER);
-          return null;
-        });
+    return entry((objects, key) -> {
+      objects.setValue(values[key], value, ObjectStore.NEVER);
+      return null;
+    });
   }
 
   @Benchmark
   @OperationsPerInvocation(IN_ENTRY)
   public Object increment() {
-    return entry(
-        (objects, key) -> {
-          String sum = Long.toString(objects.value(values[key]).length + 1L);
-          objects.changeValue(values[key], sum.getBytes(StandardCharsets.US_ASCII));
-          return sum;
-        });
+    return entry((objects, key) -> {
+      String sum = Long.toString(objects.value(values[key]).length + 1L);
+      objects.changeValue(values[key], sum.getBytes(StandardCharsets.US_ASCII));
+      return sum;
+    });
   }
 
   @Benchmark

@@ -94,13 +94,12 @@ public final class BackupCommand extends ClientSubcommand {
     if (!statusOnly && waiting.isWanted()) {
       ProgressBar bar = progress.bar(console(), "backup " + name, "nodes");
       finished =
-          waiting.until(
-              () -> {
-                now[0] = client.cluster().backupStatus(name);
-                bar.heldUpBy(nodes(now[0], this::isAwaited));
-                bar.update(done(now[0]), done(now[0]), now[0].nodes().size());
-                return isOver(now[0]);
-              });
+          waiting.until(() -> {
+            now[0] = client.cluster().backupStatus(name);
+            bar.heldUpBy(nodes(now[0], this::isAwaited));
+            bar.update(done(now[0]), done(now[0]), now[0].nodes().size());
+            return isOver(now[0]);
+          });
       bar.end(done(now[0]), finished);
     }
     print(now[0]);

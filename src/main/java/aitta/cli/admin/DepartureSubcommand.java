@@ -76,13 +76,12 @@ abstract class DepartureSubcommand extends ClientSubcommand {
     begin(client, node);
     printResult(plan);
     boolean gone =
-        waiting.until(
-            () -> {
-              boolean isGone = isGone(client);
-              bar.heldUpBy(heldUpBy);
-              bar.update(totalRanges - remainingRanges, totalRanges - remainingRanges, totalRanges);
-              return isGone || isCancelled;
-            });
+        waiting.until(() -> {
+          boolean isGone = isGone(client);
+          bar.heldUpBy(heldUpBy);
+          bar.update(totalRanges - remainingRanges, totalRanges - remainingRanges, totalRanges);
+          return isGone || isCancelled;
+        });
     if (isCancelled) {
       bar.endLine();
       printNotice("Another request has cancelled the leave.");

@@ -43,16 +43,15 @@ public final class LeadersCommand extends ClientSubcommand {
   /** Formats the followers as {@code n2=0, n3=17 (recovering)}. */
   private static String lags(LeaderReport.Range range) {
     return range.followers().stream()
-        .map(
-            follower ->
-                follower.node()
-                    + "="
-                    + (follower.lag() == null ? "?" : follower.lag().toString())
-                    + switch (follower.state()) {
-                      case FOLLOWING -> "";
-                      case RECOVERING -> " (recovering)";
-                      case UNKNOWN -> " (no report)";
-                    })
+        .map(follower ->
+            follower.node()
+                + "="
+                + (follower.lag() == null ? "?" : follower.lag().toString())
+                + switch (follower.state()) {
+                  case FOLLOWING -> "";
+                  case RECOVERING -> " (recovering)";
+                  case UNKNOWN -> " (no report)";
+                })
         .collect(Collectors.joining(", "));
   }
 }

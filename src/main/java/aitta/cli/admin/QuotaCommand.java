@@ -88,11 +88,10 @@ public final class QuotaCommand extends ClientSubcommand {
     console().out().flush();
     report.quotas().stream()
         .filter(one -> one.staleRanges() > 0)
-        .forEach(
-            one ->
-                printNotice(
-                    "The usage of %s may be outdated: %d ranges are unreachable or not measured yet."
-                        .formatted(one.scope(), one.staleRanges())));
+        .forEach(one ->
+            printNotice(
+                "The usage of %s may be outdated: %d ranges are unreachable or not measured yet."
+                    .formatted(one.scope(), one.staleRanges())));
   }
 
   private String size(long bytes) {

@@ -106,14 +106,13 @@ public final class RepairCommand extends ClientSubcommand {
         .forEach(one -> earlier.remove(one.range()));
     RepairReport[] now = {before};
     boolean done =
-        waiting.until(
-            () -> {
-              now[0] = client.cluster().repairs();
-              bar.heldUpBy(now[0].heldUpBy());
-              long run = wanted(now[0]).stream().filter(one -> isNewer(one, earlier)).count();
-              bar.update(run, run, earlier.size());
-              return run >= earlier.size();
-            });
+        waiting.until(() -> {
+          now[0] = client.cluster().repairs();
+          bar.heldUpBy(now[0].heldUpBy());
+          long run = wanted(now[0]).stream().filter(one -> isNewer(one, earlier)).count();
+          bar.update(run, run, earlier.size());
+          return run >= earlier.size();
+        });
     bar.end(wanted(now[0]).stream().filter(one -> isNewer(one, earlier)).count(), done);
     print(now[0]);
     return done ? ExitCodes.OK : ExitCodes.UNAVAILABLE;

@@ -75,13 +75,12 @@ public final class ReplicasCommand extends ClientSubcommand {
     ProgressBar bar = progress.bar(console(), "replicas " + wanted, "replicas");
     total = remaining();
     boolean isOver =
-        waiting.until(
-            () -> {
-              refresh(client);
-              bar.heldUpBy(latest().heldUpBy());
-              bar.update(total - remaining(), total - remaining(), total);
-              return latest().rangesChanging() == 0 || !latest().plan().equals(wanted);
-            });
+        waiting.until(() -> {
+          refresh(client);
+          bar.heldUpBy(latest().heldUpBy());
+          bar.update(total - remaining(), total - remaining(), total);
+          return latest().rangesChanging() == 0 || !latest().plan().equals(wanted);
+        });
     if (!latest().plan().equals(wanted)) {
       bar.endLine();
       printNotice("Another request has replaced the plan with " + latest().plan() + ".");

@@ -247,11 +247,9 @@ public final class RestoreCommand extends ClientSubcommand {
     String shown =
         contents.entrySet().stream()
             .limit(MAX_BUCKETS_SHOWN)
-            .map(
-                one ->
-                    "'%s' (%d %s)"
-                        .formatted(
-                            one.getKey(), one.getValue(), one.getValue() == 1 ? "key" : "keys"))
+            .map(one ->
+                "'%s' (%d %s)"
+                    .formatted(one.getKey(), one.getValue(), one.getValue() == 1 ? "key" : "keys"))
             .collect(Collectors.joining(", "));
     int more = contents.size() - MAX_BUCKETS_SHOWN;
     if (more > 0) {
@@ -314,13 +312,11 @@ public final class RestoreCommand extends ClientSubcommand {
     Map<String, Object> spans = new TreeMap<>();
     backup
         .spans()
-        .forEach(
-            (node, span) -> {
-              rows.add(row(node, span.from(), span.until()));
-              spans.put(
-                  node,
-                  new TreeMap<>(Map.of("from", "" + span.from(), "until", "" + span.until())));
-            });
+        .forEach((node, span) -> {
+          rows.add(row(node, span.from(), span.until()));
+          spans.put(
+              node, new TreeMap<>(Map.of("from", "" + span.from(), "until", "" + span.until())));
+        });
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("backup", backup.name());
     document.put("nodes", spans);

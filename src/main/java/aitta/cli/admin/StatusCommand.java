@@ -90,15 +90,11 @@ public final class StatusCommand extends ClientSubcommand {
       }
     }
     List<String> lines = new ArrayList<>();
-    nodes.forEach(
-        (what, ids) -> {
-          Duration age = Duration.ofSeconds(seconds.getOrDefault(what, 0L));
-          lines.add(
-              String.join(", ", ids)
-                  + ": "
-                  + what
-                  + (age.isZero() ? "" : " for " + Amounts.time(age)));
-        });
+    nodes.forEach((what, ids) -> {
+      Duration age = Duration.ofSeconds(seconds.getOrDefault(what, 0L));
+      lines.add(
+          String.join(", ", ids) + ": " + what + (age.isZero() ? "" : " for " + Amounts.time(age)));
+    });
     lines.addAll(hints);
     return lines;
   }

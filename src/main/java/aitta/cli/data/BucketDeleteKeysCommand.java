@@ -63,13 +63,12 @@ final class BucketDeleteKeysCommand extends ClientSubcommand {
     ProgressBar bar = progress.bar(console(), "delete", "keys");
     DeletionReport[] now = new DeletionReport[1];
     boolean over =
-        waiting.until(
-            () -> {
-              now[0] = client.buckets().deletion(statusUrl);
-              bar.heldUpBy(Stream.ofNullable(now[0].detail()).toList());
-              bar.update(now[0].deleted(), 0, 0);
-              return now[0].state() != DeletionReport.State.RUNNING;
-            });
+        waiting.until(() -> {
+          now[0] = client.buckets().deletion(statusUrl);
+          bar.heldUpBy(Stream.ofNullable(now[0].detail()).toList());
+          bar.update(now[0].deleted(), 0, 0);
+          return now[0].state() != DeletionReport.State.RUNNING;
+        });
     if (over && now[0].state() == DeletionReport.State.DONE) {
       bar.end(now[0].deleted());
       return ExitCodes.OK;

@@ -115,12 +115,11 @@ public record ClusterPlan(
   /** Returns the plans of all nodes, starting with n1. */
   public List<NodePlan> list() {
     return IntStream.range(0, nodes)
-        .mapToObj(
-            i -> {
-              String id = "n" + (i + 1);
-              return new NodePlan(
-                  id, firstPeerPort + i, firstHttpPort + i, data.resolve(id), authorities != null);
-            })
+        .mapToObj(i -> {
+          String id = "n" + (i + 1);
+          return new NodePlan(
+              id, firstPeerPort + i, firstHttpPort + i, data.resolve(id), authorities != null);
+        })
         .toList();
   }
 

@@ -31,12 +31,11 @@ final class StartScript {
     lines.add("#!/bin/sh");
     lines.add("cd " + quoted(Path.of("").toAbsolutePath().toString()));
     new TreeMap<>(environment)
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith("AITTA_") && !name.equals("AITTA_TOKEN")) {
-                lines.add("export " + name + "=" + quoted(value));
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.startsWith("AITTA_") && !name.equals("AITTA_TOKEN")) {
+            lines.add("export " + name + "=" + quoted(value));
+          }
+        });
     String words = command.stream().map(StartScript::quoted).collect(Collectors.joining(" "));
     lines.add("exec " + words + " --again");
     Files.write(node.startScript(), lines);

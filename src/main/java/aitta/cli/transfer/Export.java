@@ -196,11 +196,9 @@ public final class Export {
   }
 
   private CompletionStage<Fetched> fetch(List<Key> keys) {
-    return OrderedPipeline.inBackground(
-        () ->
-            new Fetched(
-                keys,
-                BulkReader.read(client, keys, isPartial ? BulkReader.ANY : BulkReader.STRICT)));
+    return OrderedPipeline.inBackground(() ->
+        new Fetched(
+            keys, BulkReader.read(client, keys, isPartial ? BulkReader.ANY : BulkReader.STRICT)));
   }
 
   private void write(Fetched fetched, ItemWriter writer) throws IOException {

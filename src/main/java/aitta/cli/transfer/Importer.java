@@ -167,19 +167,18 @@ public final class Importer {
     List<Item> replacing = alive(firstFields, now);
     firstFields.forEach(field -> clearing.add(field.in(bucket).object()));
     firstFields.clear();
-    return OrderedPipeline.inBackground(
-        () -> {
-          deleteObjectsOf(replacing);
-          List<Item> written =
-              alive.size() == 1 && needsOwnRequest(alive.get(0))
-                  ? writeIndividually(alive.get(0), 1)
-                  : writeTogether(alive, now);
-          recordsWritten.addAndGet(written.size());
-          if (comparison != null) {
-            comparison.of(written, ReadOptions.DEFAULT);
-          }
-          return items;
-        });
+    return OrderedPipeline.inBackground(() -> {
+      deleteObjectsOf(replacing);
+      List<Item> written =
+          alive.size() == 1 && needsOwnRequest(alive.get(0))
+              ? writeIndividually(alive.get(0), 1)
+              : writeTogether(alive, now);
+      recordsWritten.addAndGet(written.size());
+      if (comparison != null) {
+        comparison.of(written, ReadOptions.DEFAULT);
+      }
+      return items;
+    });
   }
 
   private static List<Item> alive(List<Item> items, Instant now) {

@@ -123,9 +123,8 @@ public final class Restorer {
       all.putIfAbsent(selection.bucket(), BucketProperties.DEFAULT);
     }
     all.keySet().removeIf(bucket -> !selection.hasBucket(bucket));
-    all.forEach(
-        (bucket, saved) ->
-            properties(selection.target(bucket), BucketProperties.of(bucket, saved), replicas));
+    all.forEach((bucket, saved) ->
+        properties(selection.target(bucket), BucketProperties.of(bucket, saved), replicas));
   }
 
   private void properties(String target, BucketProperties saved, int replicas) {

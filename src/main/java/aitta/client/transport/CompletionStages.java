@@ -27,9 +27,8 @@ public final class CompletionStages {
       Function<T, CompletionStage<U>> done,
       Function<Throwable, CompletionStage<U>> failed) {
     return stage
-        .handle(
-            (result, failure) ->
-                failure == null ? done.apply(result) : failed.apply(unwrapped(failure)))
+        .handle((result, failure) ->
+            failure == null ? done.apply(result) : failed.apply(unwrapped(failure)))
         .thenCompose(next -> next);
   }
 

@@ -103,14 +103,13 @@ public final class Dispatcher {
   public Executor callbacksOn(Executor given) {
     return task -> {
       try {
-        given.execute(
-            () -> {
-              if (threads.isOnLoop()) {
-                threads.callbacks.execute(task);
-              } else {
-                task.run();
-              }
-            });
+        given.execute(() -> {
+          if (threads.isOnLoop()) {
+            threads.callbacks.execute(task);
+          } else {
+            task.run();
+          }
+        });
       } catch (RejectedExecutionException e) {
         threads.callbacks.execute(task);
       }
@@ -133,11 +132,10 @@ public final class Dispatcher {
       isClosed = true;
       remaining = List.copyOf(calls);
     }
-    threads.loop.execute(
-        () -> {
-          remaining.forEach(PendingCall::stopRetrying);
-          terminateIfIdle();
-        });
+    threads.loop.execute(() -> {
+      remaining.forEach(PendingCall::stopRetrying);
+      terminateIfIdle();
+    });
     try {
       threads.loop.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {

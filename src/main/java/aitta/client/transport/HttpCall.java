@@ -100,13 +100,12 @@ public record HttpCall(
   public HttpCall withHeaders(Map<String, String> others) {
     Map<String, String> all = new LinkedHashMap<>(others);
     all.putAll(headers);
-    all.forEach(
-        (name, value) -> {
-          if (!value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 0x7f && c <= 0xff))) {
-            throw new IllegalArgumentException(
-                "the header " + name + " may contain only printable ISO 8859-1 characters");
-          }
-        });
+    all.forEach((name, value) -> {
+      if (!value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 0x7f && c <= 0xff))) {
+        throw new IllegalArgumentException(
+            "the header " + name + " may contain only printable ISO 8859-1 characters");
+      }
+    });
     return new HttpCall(
         method, target, all, body, key, firstOwner, repeat, timeout, isTimeoutExplicit, writes);
   }

@@ -84,13 +84,12 @@ final class HttpTransport {
     CloseableHttpAsyncClient started =
         HttpAsyncClients.custom()
             .setConnectionManager(connectionPool())
-            .setThreadFactory(
-                task -> {
-                  Thread thread = named.newThread(task);
-                  thread.setUncaughtExceptionHandler(
-                      (dead, error) -> threads.loop.execute(() -> restartLibrary(error)));
-                  return thread;
-                })
+            .setThreadFactory(task -> {
+              Thread thread = named.newThread(task);
+              thread.setUncaughtExceptionHandler(
+                  (dead, error) -> threads.loop.execute(() -> restartLibrary(error)));
+              return thread;
+            })
             .setIOReactorConfig(
                 IOReactorConfig.custom()
                     .setIoThreadCount(1)
@@ -162,16 +161,15 @@ final class HttpTransport {
       AsyncExecCallback callback) {
     names
         .prepare(scope.route.getHopTarget(0).getHostName(), System.nanoTime())
-        .whenComplete(
-            (done, unknown) -> {
-              try {
-                if (!exchangeOf(scope.clientContext).finished.isDone()) {
-                  chain.proceed(request, body, scope, callback);
-                }
-              } catch (HttpException | IOException | RuntimeException e) {
-                callback.failed(e);
-              }
-            });
+        .whenComplete((done, unknown) -> {
+          try {
+            if (!exchangeOf(scope.clientContext).finished.isDone()) {
+              chain.proceed(request, body, scope, callback);
+            }
+          } catch (HttpException | IOException | RuntimeException e) {
+            callback.failed(e);
+          }
+        });
   }
 
   /** Cancelling the library's own future does not abort a request on a reused connection. */

@@ -82,14 +82,13 @@ final class TopologyRefresher {
     isRunning = true;
     isSuspected = false;
     return refresh()
-        .handle(
-            (done, failure) -> {
-              isRunning = false;
-              if (failure != null) {
-                LOG.debug("Cannot refresh the ring: {}", failure.getMessage());
-              }
-              return verifyAddresses();
-            })
+        .handle((done, failure) -> {
+          isRunning = false;
+          if (failure != null) {
+            LOG.debug("Cannot refresh the ring: {}", failure.getMessage());
+          }
+          return verifyAddresses();
+        })
         .thenCompose(verified -> verified);
   }
 
@@ -115,19 +114,17 @@ final class TopologyRefresher {
     nextSeed = (nextSeed + 1) % settings.nodes().size();
     return transport
         .fetch(node, call, limit)
-        .whenComplete(
-            (reply, failure) ->
-                isSuspected |= reply == null || RetryPolicy.classify(reply).blamesNode())
-        .thenCompose(
-            reply -> {
-              if (reply.status() != 200) {
-                throw Failures.failure(call, reply, false);
-              }
-              ClusterReport report = parsed(reply, ClusterReport.class);
-              known = known.with(report, node.getScheme());
-              boolean isOld = known.owners().isEmpty() || report.ringVersion() > known.version();
-              return isOld ? fetchRing(node) : CompletableFuture.completedFuture(null);
-            });
+        .whenComplete((reply, failure) ->
+            isSuspected |= reply == null || RetryPolicy.classify(reply).blamesNode())
+        .thenCompose(reply -> {
+          if (reply.status() != 200) {
+            throw Failures.failure(call, reply, false);
+          }
+          ClusterReport report = parsed(reply, ClusterReport.class);
+          known = known.with(report, node.getScheme());
+          boolean isOld = known.owners().isEmpty() || report.ringVersion() > known.version();
+          return isOld ? fetchRing(node) : CompletableFuture.completedFuture(null);
+        });
   }
 
   /**
@@ -136,14 +133,13 @@ final class TopologyRefresher {
   private CompletableFuture<Void> fetchRing(URI node) {
     return transport
         .fetch(node, HttpCall.read("/v1/cluster/ring").withHeaders(headers), limit)
-        .thenAccept(
-            reply -> {
-              RingReport ring = reply.status() == 200 ? parsed(reply, RingReport.class) : null;
-              if (ring == null || !transport.bindTo(ring.id())) {
-                throw new BadAnswerException(node + " did not return our ring", false, null);
-              }
-              known = known.with(ring);
-            });
+        .thenAccept(reply -> {
+          RingReport ring = reply.status() == 200 ? parsed(reply, RingReport.class) : null;
+          if (ring == null || !transport.bindTo(ring.id())) {
+            throw new BadAnswerException(node + " did not return our ring", false, null);
+          }
+          known = known.with(ring);
+        });
   }
 
   private static <T> T parsed(HttpReply reply, Class<T> type) {

@@ -130,11 +130,10 @@ public final class ExecutionQueue<T> {
   /** Removes and returns the matching requests. The condition is tested once for each request. */
   public List<T> removeIf(Predicate<T> condition) {
     List<T> removed = new ArrayList<>();
-    order.removeIf(
-        lane -> {
-          lane.requests.removeIf(request -> condition.test(request) && removed.add(request));
-          return lane.requests.isEmpty() && lanes.remove(lane.tenant, lane);
-        });
+    order.removeIf(lane -> {
+      lane.requests.removeIf(request -> condition.test(request) && removed.add(request));
+      return lane.requests.isEmpty() && lanes.remove(lane.tenant, lane);
+    });
     size -= removed.size();
     forgetIfEmpty();
     return removed;

@@ -257,11 +257,8 @@ public record KnownFeedPositions(
     out.putVarint(floor).putVarint(starts.size());
     starts.forEach(start -> out.putLong(start.id()).putVarint(start.number()));
     out.putVarint(matches.size());
-    matches.forEach(
-        match ->
-            out.putLong(match.peer().start())
-                .putVarint(match.peer().number())
-                .putVarint(match.own()));
+    matches.forEach(match ->
+        out.putLong(match.peer().start()).putVarint(match.peer().number()).putVarint(match.own()));
     out.putVarint(floors.size());
     new TreeMap<>(floors).forEach((bucket, own) -> out.putString(bucket).putVarint(own));
     return out.toBytes();

@@ -474,11 +474,10 @@ public final class WriteRound {
     hinted.forEach((holder, targets) -> expected.merge(holder, targets, WriteRound::union));
     Map<NodeId, NodeId> holderOf = match(expected);
     Deque<NodeId> spare = new ArrayDeque<>(expected.keySet());
-    spare.removeIf(
-        node ->
-            plan.owners().contains(node)
-                || holderOf.containsValue(node)
-                || refusingHints.contains(node));
+    spare.removeIf(node ->
+        plan.owners().contains(node)
+            || holderOf.containsValue(node)
+            || refusingHints.contains(node));
     for (NodeId owner : plan.owners()) {
       boolean isCovered =
           replicas.contains(owner)

@@ -52,12 +52,11 @@ public final class UsageTable {
       }
       report
           .parts()
-          .forEach(
-              (part, row) -> {
-                long bytes = column < row.length ? row[column] : 0;
-                known[part] = reported.get(part) ? Math.max(known[part], bytes) : bytes;
-                reported.set(part);
-              });
+          .forEach((part, row) -> {
+            long bytes = column < row.length ? row[column] : 0;
+            known[part] = reported.get(part) ? Math.max(known[part], bytes) : bytes;
+            reported.set(part);
+          });
     }
     long stale =
         IntStream.range(0, ranges)

@@ -289,10 +289,8 @@ record Leader(
     Entry noOp = new Entry(raft.log().at(before + 1), Entry.Content.NONE);
     Append append = new Append(raft.log().at(before), List.of(noOp), before + 1, 0);
     raft.others()
-        .filter(
-            id ->
-                !raft.members().owners().contains(id)
-                    && !raft.members().futureOwners().contains(id))
+        .filter(id ->
+            !raft.members().owners().contains(id) && !raft.members().futureOwners().contains(id))
         .forEach(id -> raft.send(id, append));
   }
 

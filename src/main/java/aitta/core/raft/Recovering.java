@@ -142,11 +142,10 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     raft.become(new Recovering(id, responses, rounds + 1, isAccepted));
     asked(raft)
         .filter(peer -> !intactPeers.contains(peer) && !raft.isUnreachable(peer))
-        .forEach(
-            peer -> {
-              raft.send(peer, recall);
-              raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
-            });
+        .forEach(peer -> {
+          raft.send(peer, recall);
+          raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
+        });
   }
 
   /** Future owners have promised nothing, so they matter only as survivors of an accepted loss. */
@@ -206,13 +205,12 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     responses.keySet().stream()
         .filter(peer -> Objects.requireNonNull(responses.get(peer)).body().isForgotten())
         .min(Comparator.naturalOrder())
-        .ifPresent(
-            witness -> {
-              if (!raft.state().isLost()) {
-                raft.notifyShell(new Effects.RollbackDetected(witness));
-              }
-              raft.suspectLoss(Loss.SUSPECTED);
-            });
+        .ifPresent(witness -> {
+          if (!raft.state().isLost()) {
+            raft.notifyShell(new Effects.RollbackDetected(witness));
+          }
+          raft.suspectLoss(Loss.SUSPECTED);
+        });
   }
 
   /**

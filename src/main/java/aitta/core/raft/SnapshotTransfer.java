@@ -47,9 +47,7 @@ final class SnapshotTransfer {
   static void end(RaftProtocol raft, Position at) {
     raft.installSnapshot(at);
     raft.leader()
-        .ifPresent(
-            leader ->
-                raft.sendAfterPersist(
-                    leader, new Message.AppendRejected(at.index() + 1, at.index())));
+        .ifPresent(leader ->
+            raft.sendAfterPersist(leader, new Message.AppendRejected(at.index() + 1, at.index())));
   }
 }

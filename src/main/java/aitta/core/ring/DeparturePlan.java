@@ -169,9 +169,8 @@ public final class DeparturePlan {
    */
   private static List<ReplicaSet> withoutMajority(Ring ring) {
     return ring.replicaSets().stream()
-        .filter(
-            replicaSet ->
-                replicaSet.n() - ring.removedOwnersOf(replicaSet).size() < replicaSet.majority())
+        .filter(replicaSet ->
+            replicaSet.n() - ring.removedOwnersOf(replicaSet).size() < replicaSet.majority())
         .toList();
   }
 

@@ -25,13 +25,12 @@ public final class NeededNodes {
     for (ReplicaSet replicaSet : ring.replicaSets()) {
       Set<NodeId> gone = ring.removedOwnersOf(replicaSet);
       NextReplicaSet.in(ring, replicaSet)
-          .ifPresent(
-              next -> {
-                Set<NodeId> needed = new HashSet<>(replicaSet.owners());
-                needed.addAll(next.owners());
-                needed.removeAll(gone);
-                needed.stream().filter(which).forEach(node -> waiting.merge(node, 1, Integer::sum));
-              });
+          .ifPresent(next -> {
+            Set<NodeId> needed = new HashSet<>(replicaSet.owners());
+            needed.addAll(next.owners());
+            needed.removeAll(gone);
+            needed.stream().filter(which).forEach(node -> waiting.merge(node, 1, Integer::sum));
+          });
     }
     return waiting;
   }

@@ -68,10 +68,9 @@ public final class NextReplicaSet {
     }
     List<NodeId> forGrowingRegions =
         missing.stream()
-            .filter(
-                node ->
-                    inRegionOf(node, missing, regionOf).size()
-                        > inRegionOf(node, surplus, regionOf).size())
+            .filter(node ->
+                inRegionOf(node, missing, regionOf).size()
+                    > inRegionOf(node, surplus, regionOf).size())
             .toList();
     List<NodeId> added =
         removed

@@ -77,11 +77,10 @@ record ReplicaSets(List<ReplicaSet> byRange, Set<Integer> forced) {
             .toList();
     Set<Integer> marks = new HashSet<>();
     Stream.of(this, other)
-        .forEach(
-            one ->
-                one.forced.stream()
-                    .filter(r -> one.byRange.get(r).epoch() == replicaSets.get(r).epoch())
-                    .forEach(marks::add));
+        .forEach(one ->
+            one.forced.stream()
+                .filter(r -> one.byRange.get(r).epoch() == replicaSets.get(r).epoch())
+                .forEach(marks::add));
     return new ReplicaSets(replicaSets, marks);
   }
 }

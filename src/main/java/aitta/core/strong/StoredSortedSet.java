@@ -86,9 +86,8 @@ public final class StoredSortedSet extends Fields {
         new LongKeyMap(store.rows(), Layout.NUMBERS, object.generation()).range(from, to, reversed);
     return () ->
         StreamSupport.stream(entries.spliterator(), false)
-            .map(
-                entry ->
-                    new Field(FieldOrder.nameAt(entry.key()), StoredValue.decode(entry.value())))
+            .map(entry ->
+                new Field(FieldOrder.nameAt(entry.key()), StoredValue.decode(entry.value())))
             .iterator();
   }
 

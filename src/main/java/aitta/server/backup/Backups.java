@@ -226,18 +226,17 @@ public final class Backups {
     }
     return coordinator
         .report(name)
-        .thenCompose(
-            report -> {
-              if (report == null && schedule == null) {
-                return conflict("there is no backup '" + name + "', so nothing was stopped");
-              }
-              // Only a one-time backup has a start time.
-              boolean isOneTime = report != null && report.started() != null;
-              return isOneTime && report.state() != BackupReport.State.FAILED
-                  ? conflict(
-                      "'" + name + "' is a one-time backup, which cannot be stopped or continued")
-                  : changeSchedule(name, schedule);
-            });
+        .thenCompose(report -> {
+          if (report == null && schedule == null) {
+            return conflict("there is no backup '" + name + "', so nothing was stopped");
+          }
+          // Only a one-time backup has a start time.
+          boolean isOneTime = report != null && report.started() != null;
+          return isOneTime && report.state() != BackupReport.State.FAILED
+              ? conflict(
+                  "'" + name + "' is a one-time backup, which cannot be stopped or continued")
+              : changeSchedule(name, schedule);
+        });
   }
 
   private static CompletionStage<BackupCoordinator.Started> conflict(String reason) {

@@ -113,14 +113,13 @@ public final class StoppedNode {
         if (store.hasLostHead(table)) {
           continue;
         }
-        unlessDamaged(
-            () -> {
-              switch (table.kind()) {
-                case TableId.RANGE -> RangeReplica.replay(journal, table, store);
-                case TableId.HINTS -> HintStore.replay(journal, table, store);
-                default -> RaftReplica.replay(journal, table, store);
-              }
-            });
+        unlessDamaged(() -> {
+          switch (table.kind()) {
+            case TableId.RANGE -> RangeReplica.replay(journal, table, store);
+            case TableId.HINTS -> HintStore.replay(journal, table, store);
+            default -> RaftReplica.replay(journal, table, store);
+          }
+        });
       }
     } finally {
       system.terminate();
@@ -131,30 +130,28 @@ public final class StoppedNode {
     unlessDamaged(state::verifyMarks);
     unlessDamaged(() -> SavedHints.read(state, (key, siblings) -> add(key, siblings, sorted)));
     for (TableId table : state.newest(TableId.RANGE).keySet()) {
-      unlessDamaged(
-          () -> {
-            try (RowScan scan = state.scanReadable(table, RowNames.FIRST_KEY, null)) {
-              while (scan.next()) {
-                add(RowNames.keyOf(scan.row()), SiblingsFormat.decode(scan.value()), sorted);
-              }
-            }
-            LostKeys lost = LostKeys.ofRow(state.get(table, RowNames.LOST_KEYS));
-            state
-                .holes(table)
-                .union(lost == null ? Holes.NONE : lost.rows())
-                .within(RowNames.FIRST_KEY, Holes.END)
-                .spans()
-                .forEach(span -> damage.accept(table + " has lost " + RowNames.describe(span)));
-          });
+      unlessDamaged(() -> {
+        try (RowScan scan = state.scanReadable(table, RowNames.FIRST_KEY, null)) {
+          while (scan.next()) {
+            add(RowNames.keyOf(scan.row()), SiblingsFormat.decode(scan.value()), sorted);
+          }
+        }
+        LostKeys lost = LostKeys.ofRow(state.get(table, RowNames.LOST_KEYS));
+        state
+            .holes(table)
+            .union(lost == null ? Holes.NONE : lost.rows())
+            .within(RowNames.FIRST_KEY, Holes.END)
+            .spans()
+            .forEach(span -> damage.accept(table + " has lost " + RowNames.describe(span)));
+      });
     }
     for (Map.Entry<TableId, TableMark> table : state.newest(TableId.RAFT_LOG).entrySet()) {
-      unlessDamaged(
-          () -> {
-            SavedRaftLog log = new SavedRaftLog(state, table.getKey(), table.getValue());
-            if (log.isWhole()) {
-              log.visit(0, (key, version) -> add(key, version, sorted));
-            }
-          });
+      unlessDamaged(() -> {
+        SavedRaftLog log = new SavedRaftLog(state, table.getKey(), table.getValue());
+        if (log.isWhole()) {
+          log.visit(0, (key, version) -> add(key, version, sorted));
+        }
+      });
     }
   }
 

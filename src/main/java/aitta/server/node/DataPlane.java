@@ -193,14 +193,13 @@ public final class DataPlane implements Part {
     System.gc();
     return storage
         .whenReady(system, context, started.replay::isDone)
-        .thenApply(
-            done -> {
-              started.replay.end();
-              started.admin.backups().start();
-              scrubThread.scheduleWithFixedDelay(scrubber::step, 0, 1, TimeUnit.SECONDS);
-              opened.complete(started);
-              return done;
-            })
+        .thenApply(done -> {
+          started.replay.end();
+          started.admin.backups().start();
+          scrubThread.scheduleWithFixedDelay(scrubber::step, 0, 1, TimeUnit.SECONDS);
+          opened.complete(started);
+          return done;
+        })
         // A node that has just started must not admit writes that its peers refuse.
         .thenRunAsync(started.usageMeter::step, system.dispatchers().lookup(Supervision.STORAGE))
         .thenCompose(measured -> started.usage.fetch())

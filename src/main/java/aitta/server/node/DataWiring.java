@@ -222,11 +222,10 @@ final class DataWiring {
     // The inboxes open last, because requests from peers may arrive at once.
     serve(peerRequests);
     openInboxes(network, relays);
-    metadata.watch(
-        view -> {
-          phases.viewChanged(view);
-          observePhases();
-        });
+    metadata.watch(view -> {
+      phases.viewChanged(view);
+      observePhases();
+    });
     Supervision.every(
         system, DispatcherSelector.defaultDispatcher(), PhaseExchange.INTERVAL, phases::tick);
   }

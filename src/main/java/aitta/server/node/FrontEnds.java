@@ -137,41 +137,38 @@ public final class FrontEnds implements Part {
         () -> system.eventStream().tell(new EventStream.Publish<>(TokensChanged.INSTANCE)));
     return HttpServer.bind(
             system, httpSettings, store, node.accounts(), admission, metrics, protection)
-        .thenCompose(
-            bound -> {
-              http = bound;
-              return bindManagement(bound);
-            })
-        .thenCompose(
-            done ->
-                RedisPorts.bind(
-                    system,
-                    settings,
-                    node.accounts(),
-                    store,
-                    admission,
-                    data.onceStarted(all -> all.channels),
-                    protection,
-                    node.view(),
-                    () -> leaders(data.actors()),
-                    metrics))
-        .thenApply(
-            bound -> {
-              redis = bound;
-              metrics.observe(
-                  () ->
-                      new NodeScrapeBuilder(
-                          node,
-                          Objects.requireNonNull(http),
-                          Objects.requireNonNull(redis),
-                          admission.statistics(),
-                          states.update(),
-                          system,
-                          data),
-                  system.dispatchers().lookup(DispatcherSelector.blocking()));
-              Supervision.every(system, MetricsHistory.INTERVAL, metrics::remember);
-              return Done.getInstance();
-            });
+        .thenCompose(bound -> {
+          http = bound;
+          return bindManagement(bound);
+        })
+        .thenCompose(done ->
+            RedisPorts.bind(
+                system,
+                settings,
+                node.accounts(),
+                store,
+                admission,
+                data.onceStarted(all -> all.channels),
+                protection,
+                node.view(),
+                () -> leaders(data.actors()),
+                metrics))
+        .thenApply(bound -> {
+          redis = bound;
+          metrics.observe(
+              () ->
+                  new NodeScrapeBuilder(
+                      node,
+                      Objects.requireNonNull(http),
+                      Objects.requireNonNull(redis),
+                      admission.statistics(),
+                      states.update(),
+                      system,
+                      data),
+              system.dispatchers().lookup(DispatcherSelector.blocking()));
+          Supervision.every(system, MetricsHistory.INTERVAL, metrics::remember);
+          return Done.getInstance();
+        });
   }
 
   private long transfers(Duration age) {

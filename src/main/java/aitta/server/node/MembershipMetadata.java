@@ -36,15 +36,13 @@ public record MembershipMetadata(
   @Override
   public void watch(Consumer<ClusterView> listener) {
     guardian.spawnAnonymous(
-        Behaviors.<ClusterView>setup(
-            context -> {
-              node.membership().tell(new Membership.Watch(context.getSelf()));
-              return Behaviors.receiveMessage(
-                  view -> {
-                    listener.accept(view);
-                    return Behaviors.same();
-                  });
-            }));
+        Behaviors.<ClusterView>setup(context -> {
+          node.membership().tell(new Membership.Watch(context.getSelf()));
+          return Behaviors.receiveMessage(view -> {
+            listener.accept(view);
+            return Behaviors.same();
+          });
+        }));
   }
 
   @Override

@@ -238,14 +238,13 @@ public final class Node extends AbstractBehavior<Node.Command> {
   private void start(Part part, String name, @Nullable Command started) {
     CompletionStage<Done> stage = Stages.start(() -> part.start(getContext(), node));
     ActorRef<Command> self = getContext().getSelf();
-    stage.whenComplete(
-        (done, failure) -> {
-          if (failure != null) {
-            self.tell(new PartFailed(name, failure));
-          } else if (started != null) {
-            self.tell(started);
-          }
-        });
+    stage.whenComplete((done, failure) -> {
+      if (failure != null) {
+        self.tell(new PartFailed(name, failure));
+      } else if (started != null) {
+        self.tell(started);
+      }
+    });
   }
 
   private Behavior<Command> onReadinessChanged(ReadinessChanged message) {
@@ -299,11 +298,10 @@ public final class Node extends AbstractBehavior<Node.Command> {
     node.membership().tell(Membership.Stopping.INSTANCE);
     CompletionStage<Done> dataPlaneStopped =
         bounded(wiring.front().stop(), FRONT_END_STOP_TIMEOUT, "front end")
-            .thenCompose(
-                done ->
-                    dataPlaneStarted
-                        ? bounded(wiring.dataPlane().stop(), DATA_PLANE_STOP_TIMEOUT, "data plane")
-                        : CompletableFuture.completedFuture(Done.getInstance()));
+            .thenCompose(done ->
+                dataPlaneStarted
+                    ? bounded(wiring.dataPlane().stop(), DATA_PLANE_STOP_TIMEOUT, "data plane")
+                    : CompletableFuture.completedFuture(Done.getInstance()));
     dataPlaneStopped
         .thenCompose(done -> bounded(goodbye(), GOODBYE_TIMEOUT, "announcement to the peers"))
         .whenComplete((done, failure) -> message.replyTo().tell(Done.getInstance()));
@@ -331,11 +329,10 @@ public final class Node extends AbstractBehavior<Node.Command> {
             limit,
             () -> step.completeExceptionally(new TimeoutException()),
             system.executionContext());
-    return step.exceptionally(
-        failure -> {
-          LOG.warn("The {} did not finish cleanly during shutdown: {}", what, failure.toString());
-          return Done.getInstance();
-        });
+    return step.exceptionally(failure -> {
+      LOG.warn("The {} did not finish cleanly during shutdown: {}", what, failure.toString());
+      return Done.getInstance();
+    });
   }
 
   private void become(Readiness next) {

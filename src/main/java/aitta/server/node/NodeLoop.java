@@ -308,11 +308,10 @@ public final class NodeLoop {
       await(CompletableFuture.anyOf(stopped, terminated), STOP_TIMEOUT);
     }
     system.terminate();
-    terminated.exceptionally(
-        failure -> {
-          LOG.warn("The actor system did not terminate cleanly", failure);
-          return Done.getInstance();
-        });
+    terminated.exceptionally(failure -> {
+      LOG.warn("The actor system did not terminate cleanly", failure);
+      return Done.getInstance();
+    });
     if (!await(terminated, limit) && !terminated.isDone()) {
       LOG.warn("The actor system did not terminate within {}", limit);
     }

@@ -99,10 +99,8 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "aitta_alerts",
         "1 for each condition in the cluster that needs an operator",
         alerts.stream()
-            .map(
-                one ->
-                    Labels.of(
-                        "kind", one.kind(), "severity", one.severity(), "node_id", one.node())));
+            .map(one ->
+                Labels.of("kind", one.kind(), "severity", one.severity(), "node_id", one.node())));
   }
 
   private void states(List<ClusterReport.State> own) {

@@ -358,10 +358,9 @@ final class NodeStorage implements EngineDisk {
                 dropped.collectOrphanedEvents(journal.idsAtStartup());
                 isJournalApplied =
                     store().marks().entrySet().stream()
-                        .allMatch(
-                            one ->
-                                journal.isReplayed(
-                                    one.getKey().persistenceId(), one.getValue().seqNr()));
+                        .allMatch(one ->
+                            journal.isReplayed(
+                                one.getKey().persistenceId(), one.getValue().seqNr()));
                 ready.complete(Done.getInstance());
               }
             });

@@ -33,10 +33,9 @@ record WarmUp(
   CompletionStage<Done> run(int reads, Duration limit, ActorSystem<?> system) {
     // The peers may be starting too, and reads would only delay them.
     return Source.tick(Duration.ZERO, PEER_POLL, Done.done())
-        .filter(
-            tick ->
-                (owners.formQuorums(phases::isServing) && phases.isNoticedByAll(owners))
-                    || !mayPeersSuffice())
+        .filter(tick ->
+            (owners.formQuorums(phases::isServing) && phases.isNoticedByAll(owners))
+                || !mayPeersSuffice())
         .take(1)
         .flatMapConcat(known -> Source.range(0, reads - 1).grouped(READS_PER_CONNECTION))
         .takeWhile(keys -> phases.own() != Phase.DRAINING && mayPeersSuffice())

@@ -53,12 +53,11 @@ public final class Checkpointer {
     checkpointAbove(0);
     journal
         .shrink()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.warn("Cannot shrink the event journal; will retry: {}", failure.getMessage());
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.warn("Cannot shrink the event journal; will retry: {}", failure.getMessage());
+          }
+        });
   }
 
   /** Takes a checkpoint if the journal exceeds {@code limit} bytes. It blocks on disk I/O. */

@@ -55,15 +55,14 @@ public final class CommandQueue<C> {
   /** Removes and returns the matching commands, oldest first. */
   public List<C> removeIf(Predicate<C> matches) {
     List<C> removed = new ArrayList<>();
-    entries.removeIf(
-        entry -> {
-          boolean isRemoved = matches.test(entry.command());
-          if (isRemoved) {
-            removed.add(entry.command());
-            budget.adjust(-entry.bytes());
-          }
-          return isRemoved;
-        });
+    entries.removeIf(entry -> {
+      boolean isRemoved = matches.test(entry.command());
+      if (isRemoved) {
+        removed.add(entry.command());
+        budget.adjust(-entry.bytes());
+      }
+      return isRemoved;
+    });
     return removed;
   }
 }

@@ -53,17 +53,16 @@ public final class DroppedTables {
    */
   public void collectOrphanedEvents(Map<String, Long> found) {
     NavigableSet<TableId> kept = new TreeSet<>(store.tables());
-    found.forEach(
-        (id, deletedTo) -> {
-          TableId table = TableId.parse(id);
-          TableId next = kept.higher(table);
-          boolean isReplaced =
-              next != null && next.kind() == table.kind() && next.range() == table.range();
-          boolean isCut = table.kind() != TableId.HINTS && deletedTo > 0;
-          if (!kept.contains(table) && (isReplaced || isCut)) {
-            dropped.add(table);
-          }
-        });
+    found.forEach((id, deletedTo) -> {
+      TableId table = TableId.parse(id);
+      TableId next = kept.higher(table);
+      boolean isReplaced =
+          next != null && next.kind() == table.kind() && next.range() == table.range();
+      boolean isCut = table.kind() != TableId.HINTS && deletedTo > 0;
+      if (!kept.contains(table) && (isReplaced || isCut)) {
+        dropped.add(table);
+      }
+    });
   }
 
   /**
@@ -98,13 +97,12 @@ public final class DroppedTables {
   private void deleteEvents(JournalMonitor journal, TableId table) {
     journal
         .discard(table.persistenceId())
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.error(
-                    "Cannot delete the events of {}; will retry: {}", table, failure.getMessage());
-                dropped.add(table);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.error(
+                "Cannot delete the events of {}; will retry: {}", table, failure.getMessage());
+            dropped.add(table);
+          }
+        });
   }
 }

@@ -114,32 +114,30 @@ public final class ClusterStore implements Store {
               .quotas()
               .submit(request, scope.principal(), one -> run(started.engines(), one, scope));
     }
-    return outcome.thenApply(
-        result -> {
-          onOutcome.accept(request, result);
-          if (started != null && result instanceof Outcome.Overloaded) {
-            started.throttling().load().onRefusal();
-          }
-          if (scope.client() != null) {
-            sample(request, result, scope.client());
-          }
-          return result;
-        });
+    return outcome.thenApply(result -> {
+      onOutcome.accept(request, result);
+      if (started != null && result instanceof Outcome.Overloaded) {
+        started.throttling().load().onRefusal();
+      }
+      if (scope.client() != null) {
+        sample(request, result, scope.client());
+      }
+      return result;
+    });
   }
 
   private CompletionStage<Outcome> run(Engines engines, Request request, RequestScope scope) {
     Duration given = engines.timeLeft(request, scope);
     return engines
         .submit(request, scope)
-        .thenApply(
-            outcome -> {
-              boolean isOverdue = engines.timeLeft(request, scope).isNegative();
-              FailureCause cause = classifier().of(request, outcome, given, isOverdue);
-              if (cause != null) {
-                onFailure.accept(cause);
-              }
-              return outcome;
-            });
+        .thenApply(outcome -> {
+          boolean isOverdue = engines.timeLeft(request, scope).isNegative();
+          FailureCause cause = classifier().of(request, outcome, given, isOverdue);
+          if (cause != null) {
+            onFailure.accept(cause);
+          }
+          return outcome;
+        });
   }
 
   private void countIncomplete(Duration timeout, boolean isStrong) {
@@ -203,15 +201,14 @@ public final class ClusterStore implements Store {
     return started
         .listings()
         .list(request, tenant)
-        .whenComplete(
-            (outcome, failure) -> {
-              if (outcome instanceof ListOutcome.Overloaded) {
-                started.throttling().load().onRefusal();
-              } else if (outcome instanceof ListOutcome.Incomplete) {
-                String bucket = request.bucket();
-                countIncomplete(request.timeout(), bucket != null && properties(bucket).strong());
-              }
-            });
+        .whenComplete((outcome, failure) -> {
+          if (outcome instanceof ListOutcome.Overloaded) {
+            started.throttling().load().onRefusal();
+          } else if (outcome instanceof ListOutcome.Incomplete) {
+            String bucket = request.bucket();
+            countIncomplete(request.timeout(), bucket != null && properties(bucket).strong());
+          }
+        });
   }
 
   @Override
@@ -220,12 +217,11 @@ public final class ClusterStore implements Store {
         .get()
         .feeds()
         .follow(request, tenant)
-        .whenComplete(
-            (outcome, failure) -> {
-              if (outcome instanceof FeedOutcome.Incomplete) {
-                countIncomplete(request.timeout(), request.strong());
-              }
-            });
+        .whenComplete((outcome, failure) -> {
+          if (outcome instanceof FeedOutcome.Incomplete) {
+            countIncomplete(request.timeout(), request.strong());
+          }
+        });
   }
 
   @Override
@@ -259,13 +255,12 @@ public final class ClusterStore implements Store {
     boolean isCreation =
         !configuredBuckets().contains(bucket)
             && !BucketProperties.of(change.changes()).equals(BucketProperties.DEFAULT);
-    return Stages.start(
-        () -> {
-          if (isCreation) {
-            services.get().quotas().checkCreation(bucket, client);
-          }
-          return change(bucket, change);
-        });
+    return Stages.start(() -> {
+      if (isCreation) {
+        services.get().quotas().checkCreation(bucket, client);
+      }
+      return change(bucket, change);
+    });
   }
 
   private CompletionStage<NodeReply<BucketProperties>> change(String bucket, BucketUpdate change) {

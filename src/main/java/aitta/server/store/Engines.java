@@ -205,11 +205,10 @@ public final class Engines {
   public CompletionStage<Void> settled() {
     return CompletableFuture.allOf(
         Stream.concat(coordinators.actors().stream(), leaderRouters.actors().stream())
-            .map(
-                actor ->
-                    AskPattern.<RequestActor.Command, Done>ask(
-                            actor, RequestActor.Settle::new, SETTLE_TIMEOUT, system.scheduler())
-                        .toCompletableFuture())
+            .map(actor ->
+                AskPattern.<RequestActor.Command, Done>ask(
+                        actor, RequestActor.Settle::new, SETTLE_TIMEOUT, system.scheduler())
+                    .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
 

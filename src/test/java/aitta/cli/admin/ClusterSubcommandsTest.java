@@ -49,9 +49,8 @@ class ClusterSubcommandsTest {
   @Test
   void subcommandsPrintBucketSizesAndKeysWithConflictingVersions() {
     String sizes = "{\"buckets\":[{\"bucket\":\"barn\",\"keys\":3,\"bytes\":2048}]}";
-    cluster.intercept(
-        request ->
-            request.target().contains("include=size") ? ScriptedResponse.json(200, sizes) : null);
+    cluster.intercept(request ->
+        request.target().contains("include=size") ? ScriptedResponse.json(200, sizes) : null);
     assertThat(aitta.run("bucket list --long --prefix ba")).isZero();
     assertThat(aitta.out().lines().map(line -> line.split("  +")))
         .containsExactly(
@@ -59,11 +58,9 @@ class ClusterSubcommandsTest {
     assertThat(aitta.run("bucket list -l -o raw")).isZero();
     assertThat(aitta.out()).isEqualTo("barn\t3\t2048\n");
     String found = "{\"conflicts\":[{\"bucket\":\"barn\",\"key\":\"r%%20e\",\"siblings\":2}]%s}";
-    cluster.intercept(
-        request ->
-            ScriptedResponse.json(
-                200,
-                found.formatted(request.target().contains("cursor") ? "" : ",\"next\":\"x\"")));
+    cluster.intercept(request ->
+        ScriptedResponse.json(
+            200, found.formatted(request.target().contains("cursor") ? "" : ",\"next\":\"x\"")));
     assertThat(aitta.run("conflicts -o raw")).isZero();
     assertThat(aitta.out()).isEqualTo("barn\tr e\t2\n".repeat(2));
     assertThat(aitta.run("conflicts barn -o json")).isZero();
@@ -109,18 +106,16 @@ class ClusterSubcommandsTest {
     String report =
         "{\"id\":\"1\",\"bucket\":\"b\",\"prefix\":\"\",\"state\":\"%s\",\"deleted\":3,"
             + "\"detail\":\"a reason\"}";
-    cluster.intercept(
-        request ->
-            request.path().contains("/deletions/")
-                ? ScriptedResponse.json(200, report.formatted("failed"))
-                : null);
+    cluster.intercept(request ->
+        request.path().contains("/deletions/")
+            ? ScriptedResponse.json(200, report.formatted("failed"))
+            : null);
     assertThat(aitta.run("bucket delete-keys b --all")).isEqualTo(1);
     assertThat(aitta.err()).contains("the deletion failed: a reason");
-    cluster.intercept(
-        request ->
-            request.path().contains("/deletions/")
-                ? ScriptedResponse.json(200, report.formatted("running"))
-                : null);
+    cluster.intercept(request ->
+        request.path().contains("/deletions/")
+            ? ScriptedResponse.json(200, report.formatted("running"))
+            : null);
     assertThat(aitta.run("bucket delete-keys b --all --wait 1ms")).isEqualTo(6);
     assertThat(aitta.err()).contains("it continues").contains("a reason");
   }
@@ -140,13 +135,12 @@ class ClusterSubcommandsTest {
 
   @Test
   void statusCommandShowsTheProgressOfKeyRangeTransfersBetweenNodes() {
-    cluster.intercept(
-        request ->
-            ScriptedResponse.json(
-                200,
-                "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":[],"
-                    + "\"transfers\":[{\"range\":4,\"from\":null,\"to\":\"n2\",\"bytesDone\":1024,"
-                    + "\"bytesTotal\":4096,\"bytesPerSecond\":512,\"etaSeconds\":95}],\"heldUpBy\":[]}"));
+    cluster.intercept(request ->
+        ScriptedResponse.json(
+            200,
+            "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":[],"
+                + "\"transfers\":[{\"range\":4,\"from\":null,\"to\":\"n2\",\"bytesDone\":1024,"
+                + "\"bytesTotal\":4096,\"bytesPerSecond\":512,\"etaSeconds\":95}],\"heldUpBy\":[]}"));
     aitta.run("status");
     assertThat(aitta.out()).contains("RANGE  FROM  TO", "1.0 KiB  4.0 KiB  512 B/s  1m35s");
   }
@@ -172,14 +166,13 @@ class ClusterSubcommandsTest {
 
   @Test
   void statusCommandShowsDiskUsageAndTheHintedHandoffBacklogPerNode() {
-    cluster.intercept(
-        request ->
-            ScriptedResponse.json(
-                200,
-                "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":[{\"id\":"
-                    + "\"n1\",\"zone\":\"z\",\"weight\":1,\"status\":\"up\",\"hintsHeld\":9,"
-                    + "\"hintsFor\":{\"n2\":7,\"n3\":2},\"diskFull\":true,\"http\":\"here\","
-                    + "\"usedBytes\":2048,\"freeBytes\":512}],\"transfers\":[],\"heldUpBy\":[]}"));
+    cluster.intercept(request ->
+        ScriptedResponse.json(
+            200,
+            "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":[{\"id\":"
+                + "\"n1\",\"zone\":\"z\",\"weight\":1,\"status\":\"up\",\"hintsHeld\":9,"
+                + "\"hintsFor\":{\"n2\":7,\"n3\":2},\"diskFull\":true,\"http\":\"here\","
+                + "\"usedBytes\":2048,\"freeBytes\":512}],\"transfers\":[],\"heldUpBy\":[]}"));
     aitta.run("status");
     assertThat(aitta.out())
         .containsPattern("USED +FREE\nn1 .* 2.0 KiB +512 B")
@@ -260,18 +253,17 @@ class ClusterSubcommandsTest {
   @Test
   void repairCommandWaitsUntilTheClusterReportsCompletion() throws IOException {
     AtomicInteger reports = new AtomicInteger();
-    cluster.intercept(
-        request -> {
-          if (!request.line().equals("GET /v1/cluster/repair")) {
-            return null;
-          }
-          boolean run = reports.incrementAndGet() > 2;
-          return ScriptedResponse.json(
-              200,
-              ("{\"ranges\":[{\"range\":0,\"lastRun\":%s,\"keysCompared\":2,\"keysRepaired\":1,"
-                      + "\"inSync\":true,\"waitingFor\":[]}],\"heldUpBy\":[]}")
-                  .formatted(run ? "\"2026-11-22T00:00:00Z\"" : "null"));
-        });
+    cluster.intercept(request -> {
+      if (!request.line().equals("GET /v1/cluster/repair")) {
+        return null;
+      }
+      boolean run = reports.incrementAndGet() > 2;
+      return ScriptedResponse.json(
+          200,
+          ("{\"ranges\":[{\"range\":0,\"lastRun\":%s,\"keysCompared\":2,\"keysRepaired\":1,"
+                  + "\"inSync\":true,\"waitingFor\":[]}],\"heldUpBy\":[]}")
+              .formatted(run ? "\"2026-11-22T00:00:00Z\"" : "null"));
+    });
     assertThat(aitta.run("repair --range 0 -o json")).isZero();
     assertThat(reports).hasValue(3);
     assertThat(Json.MAPPER.readValue(aitta.out(), RepairReport.class).ranges()).hasSize(1);
@@ -300,13 +292,10 @@ class ClusterSubcommandsTest {
     String status = aitta.out();
     for (int behind : List.of(0, 1)) {
       String report = status.replaceAll("(\"catchingUp\" ?: ?)[0-9]+", "$1 " + behind);
-      cluster.intercept(
-          request ->
-              request.target().contains("accept-loss")
-                  ? ScriptedResponse.json(202, "{\"accepted\":0,\"silent\":[]}")
-                  : request.target().equals("/v1/cluster")
-                      ? ScriptedResponse.json(200, report)
-                      : null);
+      cluster.intercept(request ->
+          request.target().contains("accept-loss")
+              ? ScriptedResponse.json(202, "{\"accepted\":0,\"silent\":[]}")
+              : request.target().equals("/v1/cluster") ? ScriptedResponse.json(200, report) : null);
       assertThat(aitta.run("repair --accept-loss --no-wait")).isEqualTo(behind == 0 ? 0 : 6);
     }
     assertThat(aitta.err()).contains("accepted: 0", "start or remove");
@@ -325,14 +314,13 @@ class ClusterSubcommandsTest {
   @Test
   void leaveAndRemoveSubcommandsWaitUntilTheNodeHasLeftTheCluster() {
     AtomicInteger reports = new AtomicInteger();
-    cluster.intercept(
-        request ->
-            request.line().equals("GET /v1/cluster") && reports.incrementAndGet() > 3
-                ? ScriptedResponse.json(
-                    200,
-                    "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,"
-                        + "\"nodes\":[],\"transfers\":[],\"heldUpBy\":[]}")
-                : null);
+    cluster.intercept(request ->
+        request.line().equals("GET /v1/cluster") && reports.incrementAndGet() > 3
+            ? ScriptedResponse.json(
+                200,
+                "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,"
+                    + "\"nodes\":[],\"transfers\":[],\"heldUpBy\":[]}")
+            : null);
     assertThat(aitta.run("leave n2 --progress plain")).isZero();
     assertThat(aitta.err()).contains("leave n2: 16 ranges").contains("done");
     assertThat(aitta.run("remove n3 --force")).isZero();
@@ -359,13 +347,12 @@ class ClusterSubcommandsTest {
     String nodes =
         "{\"nodes\":[{\"id\":\"n2\",\"status\":\"removed\",\"rangesOwned\":7,\"hintsFor\":{}}],"
             + "\"transfers\":[]";
-    cluster.intercept(
-        request ->
-            request.line().equals("GET /v1/cluster/repair")
-                ? ScriptedResponse.json(200, ranges + held)
-                : request.line().equals("GET /v1/cluster")
-                    ? ScriptedResponse.json(200, nodes + held)
-                    : null);
+    cluster.intercept(request ->
+        request.line().equals("GET /v1/cluster/repair")
+            ? ScriptedResponse.json(200, ranges + held)
+            : request.line().equals("GET /v1/cluster")
+                ? ScriptedResponse.json(200, nodes + held)
+                : null);
     assertThat(aitta.run("remove n2 --wait 1ms")).isEqualTo(6);
     assertThat(aitta.err())
         .contains("remove n2: 0%, 0 ranges, 0/s; waiting for n3 (unreachable)")
@@ -382,11 +369,10 @@ class ClusterSubcommandsTest {
         "{\"nodes\":[{\"id\":\"n3\",\"status\":\"unreachable\",\"hintsFor\":{},\"start\":\"start-n3\"}],"
             + "\"transfers\":[],\"heldUpBy\":[],"
             + "\"alerts\":[{\"severity\":\"critical\",\"message\":\"Start n3.\"}]}";
-    cluster.intercept(
-        request ->
-            request.line().equals("GET /v1/cluster")
-                ? ScriptedResponse.json(200, clusterReport)
-                : ScriptedResponse.problem(503, "quorum-not-met").with("Retry-After", "60"));
+    cluster.intercept(request ->
+        request.line().equals("GET /v1/cluster")
+            ? ScriptedResponse.json(200, clusterReport)
+            : ScriptedResponse.problem(503, "quorum-not-met").with("Retry-After", "60"));
     String notice = "Node n3 can't be reached; restart it with: start-n3";
     assertThat(aitta.run("put b k v --deadline 60s")).isEqualTo(6);
     assertThat(aitta.err()).contains(notice);
@@ -397,19 +383,16 @@ class ClusterSubcommandsTest {
   @Test
   void httpParameterNamesInServerErrorsAreReplacedWithCommandLineFlags() {
     String problem = "{\"type\":\"/problems/%s\",\"title\":\"No\",\"status\":%d,\"detail\":\"%s\"}";
-    cluster.intercept(
-        request ->
-            ScriptedResponse.json(
-                    409,
-                    problem.formatted("membership-conflict", 409, "repeat this with force=true"))
-                .with("Content-Type", "application/problem+json"));
+    cluster.intercept(request ->
+        ScriptedResponse.json(
+                409, problem.formatted("membership-conflict", 409, "repeat this with force=true"))
+            .with("Content-Type", "application/problem+json"));
     assertThat(aitta.run("remove n2")).isEqualTo(1);
     assertThat(aitta.err()).contains("repeat this with --force");
-    cluster.intercept(
-        request ->
-            ScriptedResponse.json(
-                    400, problem.formatted("invalid-request", 400, "parameter 'w' is 'x', 'q' too"))
-                .with("Content-Type", "application/problem+json"));
+    cluster.intercept(request ->
+        ScriptedResponse.json(
+                400, problem.formatted("invalid-request", 400, "parameter 'w' is 'x', 'q' too"))
+            .with("Content-Type", "application/problem+json"));
     assertThat(aitta.run("put b k v --w x")).isEqualTo(2);
     assertThat(aitta.err()).contains("No: --w is 'x', 'q' too");
   }
@@ -479,11 +462,8 @@ class ClusterSubcommandsTest {
   void importSkipsAKeyWithTooManySiblingsIfTheSkipBadFlagIsSet() throws IOException {
     String two = "{\"key\":\"a\",\"siblings\":[{\"value\":\"MQ==\"},{\"value\":\"Mg==\"}]}\n";
     Path file = Files.writeString(folder.resolve("f"), two + two.replace("\"a\"", "\"b\""));
-    cluster.intercept(
-        request ->
-            request.path().endsWith("/a")
-                ? ScriptedResponse.problem(409, "too-many-siblings")
-                : null);
+    cluster.intercept(request ->
+        request.path().endsWith("/a") ? ScriptedResponse.problem(409, "too-many-siblings") : null);
     assertThat(aitta.run("import b " + file)).isEqualTo(1);
     assertThat(aitta.err()).contains("key a: ");
     Path bad = folder.resolve("bad");
@@ -494,11 +474,8 @@ class ClusterSubcommandsTest {
 
   @Test
   void leaveReportsThatItCannotFollowTheProgress() {
-    cluster.intercept(
-        request ->
-            request.method().equals("GET")
-                ? ScriptedResponse.problem(401, "unauthenticated")
-                : null);
+    cluster.intercept(request ->
+        request.method().equals("GET") ? ScriptedResponse.problem(401, "unauthenticated") : null);
     assertThat(aitta.run("leave n2 --wait 1ms")).isEqualTo(6);
     assertThat(aitta.err()).contains("The progress is unknown");
   }
@@ -508,11 +485,10 @@ class ClusterSubcommandsTest {
     ReplicationReport.Node node =
         new ReplicationReport.Node("n1", "z", "*", 8, 4, 0, 12, 0, 0, 0.75, 1024L, 3072L, 2048L);
     String plan = Json.text(new MovePlan(List.of(), List.of(node), 4096, List.of("Too small.")));
-    cluster.intercept(
-        request ->
-            request.method().equals("POST")
-                ? ScriptedResponse.json(request.target().contains("dry-run") ? 200 : 202, plan)
-                : null);
+    cluster.intercept(request ->
+        request.method().equals("POST")
+            ? ScriptedResponse.json(request.target().contains("dry-run") ? 200 : 202, plan)
+            : null);
     for (String line : List.of("leave n2 --dry-run", "remove n2 --no-wait", "leave n2 --cancel")) {
       assertThat(aitta.run(line)).as(aitta.err()).isZero();
       assertThat(aitta.out()).contains("4.0 KiB").containsPattern("75% +3.0 KiB +2.0 KiB");
@@ -527,12 +503,11 @@ class ClusterSubcommandsTest {
     AtomicInteger polls = new AtomicInteger();
     String report =
         "{\"node\":\"n1\",\"nodes\":[{\"id\":\"n2\",\"status\":\"%s\",\"hintsFor\":{}}],\"transfers\":[],\"heldUpBy\":[]}";
-    cluster.intercept(
-        request ->
-            request.line().equals("GET /v1/cluster")
-                ? ScriptedResponse.json(
-                    200, report.formatted(polls.incrementAndGet() < 5 ? "leaving" : "up"))
-                : null);
+    cluster.intercept(request ->
+        request.line().equals("GET /v1/cluster")
+            ? ScriptedResponse.json(
+                200, report.formatted(polls.incrementAndGet() < 5 ? "leaving" : "up"))
+            : null);
     assertThat(aitta.run("leave n2 --wait 1m")).isEqualTo(1);
     assertThat(aitta.err()).contains("cancelled").doesNotContain("done");
   }
@@ -540,11 +515,10 @@ class ClusterSubcommandsTest {
   @Test
   void reservationThroughAnOlderNodeFallsBackToTheCheckWithAWarning() {
     String ok = "{\"node\":\"n2\",\"ok\":true,\"obstacles\":[],\"missing\":[]}";
-    cluster.intercept(
-        request ->
-            request.method().equals("POST")
-                ? ScriptedResponse.problem(405, "method-not-allowed")
-                : ScriptedResponse.json(200, ok));
+    cluster.intercept(request ->
+        request.method().equals("POST")
+            ? ScriptedResponse.problem(405, "method-not-allowed")
+            : ScriptedResponse.json(200, ok));
     assertThat(aitta.run("ok-to-stop n2 --reserve")).as(aitta.err()).isZero();
     assertThat(aitta.err()).contains("not reserved");
     assertThat(aitta.run("ok-to-stop n2 --reserve --cancel")).isEqualTo(2);

@@ -41,10 +41,9 @@ class ReplicasCommandTest {
   /** Responds with the reports in order, and then repeats the last one. */
   private void respond(ReplicationReport... reports) {
     AtomicInteger next = new AtomicInteger();
-    cluster.intercept(
-        request ->
-            ScriptedResponse.json(
-                200, Json.text(reports[Math.min(next.getAndIncrement(), reports.length - 1)])));
+    cluster.intercept(request ->
+        ScriptedResponse.json(
+            200, Json.text(reports[Math.min(next.getAndIncrement(), reports.length - 1)])));
   }
 
   @Test

@@ -306,11 +306,10 @@ class KeySubcommandsTest extends WithMemoryCluster {
 
   @Test
   void addCommandPrintsTheCounterValueAfterTheIncrement() {
-    cluster.intercept(
-        request ->
-            request.path().endsWith("/add")
-                ? ScriptedResponse.of(200).body("12.5".getBytes(StandardCharsets.US_ASCII))
-                : null);
+    cluster.intercept(request ->
+        request.path().endsWith("/add")
+            ? ScriptedResponse.of(200).body("12.5".getBytes(StandardCharsets.US_ASCII))
+            : null);
     assertThat(aitta.run("add shop visits")).isZero();
     assertThat(aitta.out().strip()).isEqualTo("12.5");
     aitta.run("add shop visits -2 --ttl 1m");
@@ -397,17 +396,16 @@ class KeySubcommandsTest extends WithMemoryCluster {
 
   @Test
   void batchCommandCanWriteAndIncrementElementsOfCollections() {
-    cluster.intercept(
-        request ->
-            request.path().equals("/v1/batch")
-                ? ScriptedResponse.json(
-                    200,
-                    """
-                    {"results":[{"status":204,"context":"c"},{"status":204,"context":"c"},
-                    {"status":200,"value":"Mg==","etag":"e","context":"c"},
-                    {"status":204,"context":"c"}]}
-                    """)
-                : null);
+    cluster.intercept(request ->
+        request.path().equals("/v1/batch")
+            ? ScriptedResponse.json(
+                200,
+                """
+                {"results":[{"status":204,"context":"c"},{"status":204,"context":"c"},
+                {"status":200,"value":"Mg==","etag":"e","context":"c"},
+                {"status":204,"context":"c"}]}
+                """)
+            : null);
     String lines =
         """
         {"op":"put","bucket":"b","key":"cart","map":"a%2Fb","value":""}

@@ -92,15 +92,14 @@ class LoadPartsTest {
   void redisReplyIsParsedWhenSplitAtAnyByte() {
     Map<String, Integer> replies =
         Map.of("+OK\r\n", 204, "$-1\r\n", 404, "$4\r\nr\r\ny\r\n", 200, "-TRYAGAIN x\r\n", 503);
-    replies.forEach(
-        (reply, status) -> {
-          byte[] whole = ascii("+OK\r\n+OK\r\n" + reply);
-          for (int cut = 1; cut < whole.length; cut++) {
-            Response response = parse(redis(), whole, cut);
-            assertThat(response.status()).isEqualTo(status);
-            assertThat(response.body()).asString().isEqualTo(status == 200 ? "r\r\ny" : "");
-          }
-        });
+    replies.forEach((reply, status) -> {
+      byte[] whole = ascii("+OK\r\n+OK\r\n" + reply);
+      for (int cut = 1; cut < whole.length; cut++) {
+        Response response = parse(redis(), whole, cut);
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.body()).asString().isEqualTo(status == 200 ? "r\r\ny" : "");
+      }
+    });
   }
 
   @Test
@@ -161,13 +160,12 @@ class LoadPartsTest {
   /** Parses a response that arrives in two pieces. */
   private static Response parse(LoadProtocol protocol, byte[] whole, int cut) {
     ResponseBuffer in = new ResponseBuffer();
-    return Uncheck.get(
-        () -> {
-          in.room(cut).put(whole, 0, cut);
-          assertThat(in.take(protocol)).isNull();
-          in.room(whole.length).put(whole, cut, whole.length - cut);
-          return in.take(protocol);
-        });
+    return Uncheck.get(() -> {
+      in.room(cut).put(whole, 0, cut);
+      assertThat(in.take(protocol)).isNull();
+      in.room(whole.length).put(whole, cut, whole.length - cut);
+      return in.take(protocol);
+    });
   }
 
   private static byte[] ascii(String text) {

@@ -50,13 +50,12 @@ final class FakeChildNode {
     CountDownLatch never = new CountDownLatch(1);
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () -> {
-                  if (arguments.contains(id + "=hang")) {
-                    hang(never);
-                  }
-                  log("stopped in order");
-                }));
+            new Thread(() -> {
+              if (arguments.contains(id + "=hang")) {
+                hang(never);
+              }
+              log("stopped in order");
+            }));
     serve();
     never.await();
   }

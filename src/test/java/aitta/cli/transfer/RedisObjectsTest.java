@@ -93,11 +93,10 @@ class RedisObjectsTest {
                 decide(objects -> new ObjectRequestExecutor(objects, 3).run(request)));
     edge.backend.listScript =
         request -> CompletableFuture.completedFuture(decide(one -> RangePages.page(one, request)));
-    decide(
-        objects -> {
-          fill(objects);
-          return null;
-        });
+    decide(objects -> {
+      fill(objects);
+      return null;
+    });
   }
 
   /** Exports the old bucket and imports it into the new one; returns the export. */
@@ -162,15 +161,13 @@ class RedisObjectsTest {
           .run(isTar ? new TarReader(in, new SkippedRecords(null)) : new NdjsonReader(in));
       assertThat(comparison.different()).isZero();
     }
-    decide(
-        objects -> {
-          assertThat(objects.sortedSet(Key.of("new", "ranks")).byScore(false))
-              .extracting(
-                  member -> names.indexOf(new String(member.name(), StandardCharsets.UTF_8)))
-              .containsExactly(0, 1, 2, 3);
-          return assertThat(objects.find(Key.of("new", "jobs")).bytes())
-              .isEqualTo(objects.find(JOBS).bytes());
-        });
+    decide(objects -> {
+      assertThat(objects.sortedSet(Key.of("new", "ranks")).byScore(false))
+          .extracting(member -> names.indexOf(new String(member.name(), StandardCharsets.UTF_8)))
+          .containsExactly(0, 1, 2, 3);
+      return assertThat(objects.find(Key.of("new", "jobs")).bytes())
+          .isEqualTo(objects.find(JOBS).bytes());
+    });
   }
 
   @Test
@@ -179,40 +176,37 @@ class RedisObjectsTest {
         .contains("{\"key\":\"jobs\",\"list\":\"7\",")
         .contains("{\"key\":\"events\",\"stream\":\"1700000000000-1\",");
 
-    decide(
-        objects -> {
-          Key jobs = Key.of("new", "jobs");
-          assertThat(objects.list(jobs).count()).isEqualTo(2_500);
-          for (int i = 0; i < 2_500; i++) {
-            assertThat(objects.list(jobs).get(i)).isEqualTo(bytes("job " + i));
-          }
-          assertThat(objects.find(jobs).expiresAtMillis()).isGreaterThan(objects.millis());
-          assertThat(objects.sortedSet(Key.of("new", "ranks")).byScore(false))
-              .extracting(member -> new String(member.value().bytes(), StandardCharsets.UTF_8))
-              .containsExactly("1.0E-50", "inf");
-          assertThat(objects.find(Key.of("new", "ranks")).expiresAtMillis()).isPositive();
-          for (String name : new String[] {"events", "none"}) {
-            StreamEntries copy = objects.stream(Key.of("new", name));
-            StreamEntries events = objects.stream(Key.of("old", name));
-            assertThat(copy.head()).isEqualTo(events.head());
-            assertThat(shown(copy)).isEqualTo(shown(events));
-          }
-          return null;
-        });
+    decide(objects -> {
+      Key jobs = Key.of("new", "jobs");
+      assertThat(objects.list(jobs).count()).isEqualTo(2_500);
+      for (int i = 0; i < 2_500; i++) {
+        assertThat(objects.list(jobs).get(i)).isEqualTo(bytes("job " + i));
+      }
+      assertThat(objects.find(jobs).expiresAtMillis()).isGreaterThan(objects.millis());
+      assertThat(objects.sortedSet(Key.of("new", "ranks")).byScore(false))
+          .extracting(member -> new String(member.value().bytes(), StandardCharsets.UTF_8))
+          .containsExactly("1.0E-50", "inf");
+      assertThat(objects.find(Key.of("new", "ranks")).expiresAtMillis()).isPositive();
+      for (String name : new String[] {"events", "none"}) {
+        StreamEntries copy = objects.stream(Key.of("new", name));
+        StreamEntries events = objects.stream(Key.of("old", name));
+        assertThat(copy.head()).isEqualTo(events.head());
+        assertThat(shown(copy)).isEqualTo(shown(events));
+      }
+      return null;
+    });
   }
 
   @Test
   void largestEntriesAndCountersAndEncodedNumbersSurviveExportAndImport() throws IOException {
     rows.run(objects -> objects.bucket("old").delete(new byte[0], Integer.MAX_VALUE));
-    rows.run(
-        objects -> {
-          objects.fields(JOBS, ObjectType.MAP).put(bytes("a"), bytes("7"), "text/plain", "gzip");
-          StreamEntries events = objects.stream(EVENTS);
-          events.add(
-              new StreamId(1, 1), List.of(bytes("a"), new byte[TestHttpServer.MAX_VALUE - 17]));
-          events.set(StreamId.MAX, StreamId.ZERO, Long.MAX_VALUE);
-          events.groups().create(bytes("overflowed"), StreamId.ZERO, Long.MIN_VALUE);
-        });
+    rows.run(objects -> {
+      objects.fields(JOBS, ObjectType.MAP).put(bytes("a"), bytes("7"), "text/plain", "gzip");
+      StreamEntries events = objects.stream(EVENTS);
+      events.add(new StreamId(1, 1), List.of(bytes("a"), new byte[TestHttpServer.MAX_VALUE - 17]));
+      events.set(StreamId.MAX, StreamId.ZERO, Long.MAX_VALUE);
+      events.groups().create(bytes("overflowed"), StreamId.ZERO, Long.MIN_VALUE);
+    });
 
     assertThat(copy()).contains("\"contentEncoding\":\"gzip\"");
   }

@@ -123,19 +123,15 @@ class TransferTest {
     client
         .buckets()
         .keys(bucket, ListOptions.DEFAULT.include(ListOptions.Include.VALUES))
-        .forEach(
-            listed -> {
-              List<String> values =
-                  listed.versions().stream()
-                      .map(
-                          held ->
-                              held.contentType()
-                                  + held.contentEncoding()
-                                  + Arrays.toString(held.value()))
-                      .sorted()
-                      .toList();
-              contents.add(listed.key().encodedName() + values);
-            });
+        .forEach(listed -> {
+          List<String> values =
+              listed.versions().stream()
+                  .map(held ->
+                      held.contentType() + held.contentEncoding() + Arrays.toString(held.value()))
+                  .sorted()
+                  .toList();
+          contents.add(listed.key().encodedName() + values);
+        });
     return contents;
   }
 
@@ -194,11 +190,10 @@ class TransferTest {
         .buckets()
         .keys(bucket, ListOptions.DEFAULT)
         .flatMap(listed -> client.fields(listed.key()))
-        .map(
-            field ->
-                field.key().toString().substring(bucket.length())
-                    + field.value()
-                    + Arrays.toString(field.value().bytes()))
+        .map(field ->
+            field.key().toString().substring(bucket.length())
+                + field.value()
+                + Arrays.toString(field.value().bytes()))
         .toList();
   }
 
@@ -231,11 +226,10 @@ class TransferTest {
     Path file = folder.resolve("file");
     Path checkpointFile = Transfers.checkpointPath(file);
     export("from", format).to(file, checkpointFile, false);
-    cluster.intercept(
-        request ->
-            request.text().contains("member-450")
-                ? ScriptedResponse.problem(400, "invalid-request")
-                : null);
+    cluster.intercept(request ->
+        request.text().contains("member-450")
+            ? ScriptedResponse.problem(400, "invalid-request")
+            : null);
     assertThatThrownBy(
             () -> importing("to", format, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("T: D");
@@ -279,11 +273,8 @@ class TransferTest {
     ProgressBar all =
         new ProgressBar(out, ProgressBar.Style.PLAIN, "export", "keys", () -> now[0] += 1L << 36);
     String sizes = "{\"buckets\":[{\"bucket\":\"from\",\"keys\":40,\"bytes\":9}]}";
-    cluster.intercept(
-        request ->
-            request.target().contains("include=size")
-                ? ScriptedResponse.of(200).body(sizes)
-                : null);
+    cluster.intercept(request ->
+        request.target().contains("include=size") ? ScriptedResponse.of(200).body(sizes) : null);
     new Export(client, "from", Format.NDJSON, null, false, all).to(new ByteArrayOutputStream());
     assertThat(shown.toString()).startsWith("export: 50%, 20 keys");
   }
@@ -296,11 +287,10 @@ class TransferTest {
     export("from", format).to(whole, Transfers.checkpointPath(whole), false);
     Path file = folder.resolve("file");
     Path checkpointFile = Transfers.checkpointPath(file);
-    cluster.intercept(
-        request ->
-            request.path().equals("/v1/batch") && request.text().contains("key-1100")
-                ? ScriptedResponse.problem(400, "invalid-request")
-                : null);
+    cluster.intercept(request ->
+        request.path().equals("/v1/batch") && request.text().contains("key-1100")
+            ? ScriptedResponse.problem(400, "invalid-request")
+            : null);
     assertThatThrownBy(() -> export("from", format).to(file, checkpointFile, false))
         .hasMessageContaining("T: D");
     assertThat(checkpointFile).exists();
@@ -323,11 +313,10 @@ class TransferTest {
     Path checkpointFile = Transfers.checkpointPath(file);
     export("from", format).to(file, checkpointFile, false);
     // The next three batches outlive the failure, so they must not include the key with siblings.
-    cluster.intercept(
-        request ->
-            request.method().equals("PUT") && request.target().contains("key-0900")
-                ? ScriptedResponse.problem(413, "value-too-large")
-                : null);
+    cluster.intercept(request ->
+        request.method().equals("PUT") && request.target().contains("key-0900")
+            ? ScriptedResponse.problem(413, "value-too-large")
+            : null);
     assertThatThrownBy(
             () -> importing("to", format, false).from(file, NOTHING, checkpointFile, false))
         .isInstanceOf(TransferException.class)
@@ -353,9 +342,8 @@ class TransferTest {
     }
     Path file = Files.writeString(folder.resolve("file"), lines + "cut off");
     Path checkpointFile = Transfers.checkpointPath(file);
-    cluster.intercept(
-        request ->
-            request.text().equals("2") ? ScriptedResponse.problem(409, "too-many-siblings") : null);
+    cluster.intercept(request ->
+        request.text().equals("2") ? ScriptedResponse.problem(409, "too-many-siblings") : null);
     assertThatThrownBy(
             () -> importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("can't be read");
@@ -451,11 +439,10 @@ class TransferTest {
     Path file = Files.writeString(folder.resolve("file"), lines);
     Path checkpointFile = Transfers.checkpointPath(file);
     client.put(Key.of("to", "k7").inMap("old"), Value.text("gone"));
-    cluster.intercept(
-        request ->
-            request.text().contains("second-250")
-                ? ScriptedResponse.problem(400, "invalid-request")
-                : null);
+    cluster.intercept(request ->
+        request.text().contains("second-250")
+            ? ScriptedResponse.problem(400, "invalid-request")
+            : null);
     assertThatThrownBy(
             () -> importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("T: D");
@@ -513,20 +500,19 @@ class TransferTest {
   void importNeverWritesTheSameKeyInTwoConcurrentBatches() throws IOException {
     Set<String> inFlight = ConcurrentHashMap.newKeySet();
     Set<String> raced = ConcurrentHashMap.newKeySet();
-    cluster.intercept(
-        request -> {
-          if (request.path().equals("/v1/batch")) {
-            List<String> keys = new ArrayList<>();
-            Matcher matcher = Pattern.compile("\"key\":\"(\\w+)\"").matcher(request.text());
-            while (matcher.find()) {
-              keys.add(matcher.group(1));
-            }
-            keys.stream().filter(key -> !inFlight.add(key)).forEach(raced::add);
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            keys.forEach(inFlight::remove);
-          }
-          return null;
-        });
+    cluster.intercept(request -> {
+      if (request.path().equals("/v1/batch")) {
+        List<String> keys = new ArrayList<>();
+        Matcher matcher = Pattern.compile("\"key\":\"(\\w+)\"").matcher(request.text());
+        while (matcher.find()) {
+          keys.add(matcher.group(1));
+        }
+        keys.stream().filter(key -> !inFlight.add(key)).forEach(raced::add);
+        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        keys.forEach(inFlight::remove);
+      }
+      return null;
+    });
     importLines(1800, i -> "k" + (i < 1000 ? i : i - 200));
     assertThat(raced).isEmpty();
     assertThat(client.get(Key.of("to", "k801")).single().map(Value::asText)).contains("1001");
@@ -571,11 +557,10 @@ class TransferTest {
   @Test
   void exportFetchesKeysIndividuallyIfTheBatchIsTooLarge() throws IOException {
     fill("from", 20);
-    cluster.intercept(
-        request ->
-            request.path().equals("/v1/batch")
-                ? ScriptedResponse.problem(413, "value-too-large")
-                : null);
+    cluster.intercept(request ->
+        request.path().equals("/v1/batch")
+            ? ScriptedResponse.problem(413, "value-too-large")
+            : null);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     Export export = export("from", Format.NDJSON);
     export.to(bytes);
@@ -590,14 +575,13 @@ class TransferTest {
   void exportRefetchesTheKeysThatDidNotFitIntoABatchResponse() throws IOException {
     fill("from", 20);
     AtomicInteger refused = new AtomicInteger();
-    cluster.intercept(
-        request -> {
-          boolean isOfBatch = request.target().contains("/\"key-001");
-          if (isOfBatch) {
-            refused.incrementAndGet();
-          }
-          return isOfBatch ? ScriptedResponse.problem(413, "value-too-large") : null;
-        });
+    cluster.intercept(request -> {
+      boolean isOfBatch = request.target().contains("/\"key-001");
+      if (isOfBatch) {
+        refused.incrementAndGet();
+      }
+      return isOfBatch ? ScriptedResponse.problem(413, "value-too-large") : null;
+    });
     Export export = export("from", Format.NDJSON);
     export.to(new ByteArrayOutputStream());
     assertThat(refused).hasValue(10);
@@ -610,11 +594,10 @@ class TransferTest {
     Path file = folder.resolve("file");
     export("from", Format.NDJSON).to(file, Transfers.checkpointPath(file), false);
     AtomicInteger cuts = new AtomicInteger();
-    cluster.intercept(
-        request -> {
-          boolean addsSibling = "none".equals(request.header("Aitta-Context"));
-          return addsSibling && cuts.incrementAndGet() == 1 ? ScriptedResponse.DISCONNECT : null;
-        });
+    cluster.intercept(request -> {
+      boolean addsSibling = "none".equals(request.header("Aitta-Context"));
+      return addsSibling && cuts.incrementAndGet() == 1 ? ScriptedResponse.DISCONNECT : null;
+    });
     importing("to", Format.NDJSON, true).from(file, NOTHING, null, false);
     assertThat(contents("to")).isEqualTo(contents("from"));
     assertThat(cuts).hasValue(2);

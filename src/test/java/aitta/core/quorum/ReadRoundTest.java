@@ -340,9 +340,8 @@ class ReadRoundTest {
       }
       Respond response = (Respond) step;
       assertThat(response.merged()).as("seed %d run %d", seed, run).isEqualTo(expected);
-      held.forEach(
-          (node, replica) ->
-              assertThat(response.repairs().contains(node)).isEqualTo(!replica.includes(expected)));
+      held.forEach((node, replica) ->
+          assertThat(response.repairs().contains(node)).isEqualTo(!replica.includes(expected)));
     }
   }
 

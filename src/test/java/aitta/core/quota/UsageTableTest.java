@@ -17,11 +17,10 @@ class UsageTableTest {
   /** Returns a report of the eventual bytes in some ranges, whose strong parts are empty. */
   private static ReplicaUsage report(Map<Integer, Integer> bytes) {
     Map<Integer, long[]> parts = new HashMap<>();
-    bytes.forEach(
-        (range, size) -> {
-          parts.put(UsageTable.part(range, false), new long[] {7, size});
-          parts.put(UsageTable.part(range, true), new long[0]);
-        });
+    bytes.forEach((range, size) -> {
+      parts.put(UsageTable.part(range, false), new long[] {7, size});
+      parts.put(UsageTable.part(range, true), new long[0]);
+    });
     return new ReplicaUsage(List.of("bucket=other", SHOP.toString()), parts);
   }
 

@@ -161,10 +161,8 @@ class LeadershipTransferTest {
     long id = ((RecoveryRequest) input(Fact.Signal.TICK).get(0)).id();
     MEMBERS
         .owners()
-        .forEach(
-            owner ->
-                receive(
-                    owner, 1, new RecoveryResponse(id, LAST, Holdings.of(LAST), false, Loss.NONE)));
+        .forEach(owner ->
+            receive(owner, 1, new RecoveryResponse(id, LAST, Holdings.of(LAST), false, Loss.NONE)));
     return id;
   }
 

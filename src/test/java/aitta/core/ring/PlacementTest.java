@@ -124,12 +124,11 @@ class PlacementTest {
       Map<NodeId, Integer> leads = new HashMap<>();
       c.owners().forEach(list -> leads.merge(list.get(0), 1, Integer::sum));
       Map<NodeId, Integer> loads = c.loads();
-      leads.forEach(
-          (node, led) -> {
-            double part = (double) loads.get(node) / c.wanted();
-            int most = (int) (Math.max(1.1 * part, part + 1) + 1e-9);
-            assertThat(led).as("%s in %s", node, c).isLessThanOrEqualTo(most);
-          });
+      leads.forEach((node, led) -> {
+        double part = (double) loads.get(node) / c.wanted();
+        int most = (int) (Math.max(1.1 * part, part + 1) + 1e-9);
+        assertThat(led).as("%s in %s", node, c).isLessThanOrEqualTo(most);
+      });
     }
   }
 

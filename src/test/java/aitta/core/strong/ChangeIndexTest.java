@@ -46,9 +46,8 @@ class ChangeIndexTest {
   void changeFeedListsEachKeyOnceOrderedByItsLatestChange() {
     set(RYE);
     set(OATS);
-    decided.run(
-        objects ->
-            objects.fields(Key.of("barn", "cart"), ObjectType.MAP).put(bytes("f"), RYE.name()));
+    decided.run(objects ->
+        objects.fields(Key.of("barn", "cart"), ObjectType.MAP).put(bytes("f"), RYE.name()));
     set(RYE);
     set(Key.of("other", "rye"));
     assertThat(changes(0)).containsExactly("oats", "cart", "rye");
@@ -65,12 +64,11 @@ class ChangeIndexTest {
     decided.run(objects -> new Cleaner(objects).forget(new ChangeIndex.Keep(0, GRACE), 10));
     assertThat(floor()).isZero();
     decided.millis++;
-    decided.run(
-        objects -> {
-          assertThat(new Cleaner(objects).nextCleanupMillis(new ChangeIndex.Keep(0, GRACE)))
-              .isEqualTo(decided.millis);
-          new Cleaner(objects).forget(new ChangeIndex.Keep(0, GRACE), 10);
-        });
+    decided.run(objects -> {
+      assertThat(new Cleaner(objects).nextCleanupMillis(new ChangeIndex.Keep(0, GRACE)))
+          .isEqualTo(decided.millis);
+      new Cleaner(objects).forget(new ChangeIndex.Keep(0, GRACE), 10);
+    });
     assertThat(changes(0)).containsExactly("oats");
     assertThat(floor()).isBetween(3L << 20, 4L << 20);
   }
@@ -168,24 +166,19 @@ class ChangeIndexTest {
     for (int i = 0; i < 2_000; i++) {
       Key key = Key.of("barn", "k" + random.nextInt(20));
       decided.millis += random.nextInt(200);
-      decided.run(
-          objects -> {
-            if (random.nextInt(3) == 0) {
-              objects.delete(key);
-            } else {
-              objects.setValue(key, bytes("1"), decided.millis + 1 + random.nextInt(3_000));
-            }
-            new Cleaner(objects).expire(3);
-            new Cleaner(objects).forget(new ChangeIndex.Keep(0, GRACE), 3);
-          });
+      decided.run(objects -> {
+        if (random.nextInt(3) == 0) {
+          objects.delete(key);
+        } else {
+          objects.setValue(key, bytes("1"), decided.millis + 1 + random.nextInt(3_000));
+        }
+        new Cleaner(objects).expire(3);
+        new Cleaner(objects).forget(new ChangeIndex.Keep(0, GRACE), 3);
+      });
       if (random.nextInt(10) == 0) {
         List<String> there = new ArrayList<>();
-        decided.run(
-            objects ->
-                objects
-                    .bucket("barn")
-                    .objects()
-                    .forEach(one -> there.add(one.key().encodedName())));
+        decided.run(objects ->
+            objects.bucket("barn").objects().forEach(one -> there.add(one.key().encodedName())));
         if (feedPosition < floor()) {
           feedPosition = 0;
           known.clear();

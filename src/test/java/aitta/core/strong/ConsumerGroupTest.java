@@ -44,21 +44,20 @@ class ConsumerGroupTest {
 
   /** Creates two groups whose names share a prefix, each with pending entries 1 to count. */
   private void fill(int count) {
-    rows.run(
-        objects -> {
-          StreamEntries stream = objects.stream(KEY);
-          for (int i = 1; i <= count; i++) {
-            stream.add(id(i), List.of(bytes("n"), bytes("1")));
-          }
-          for (byte[] name : List.of(GROUP, bytes("ga"))) {
-            ConsumerGroup group = stream.groups().create(name, StreamId.ZERO, Group.UNKNOWN);
-            CONSUMERS.forEach(consumer -> group.markSeen(bytes(consumer), 77));
-            for (int i = 1; i <= count; i++) {
-              group.advanceTo(id(i));
-              group.assign(id(i), bytes(CONSUMERS.get(i % 3)), 1_000 + i, i % 5);
-            }
-          }
-        });
+    rows.run(objects -> {
+      StreamEntries stream = objects.stream(KEY);
+      for (int i = 1; i <= count; i++) {
+        stream.add(id(i), List.of(bytes("n"), bytes("1")));
+      }
+      for (byte[] name : List.of(GROUP, bytes("ga"))) {
+        ConsumerGroup group = stream.groups().create(name, StreamId.ZERO, Group.UNKNOWN);
+        CONSUMERS.forEach(consumer -> group.markSeen(bytes(consumer), 77));
+        for (int i = 1; i <= count; i++) {
+          group.advanceTo(id(i));
+          group.assign(id(i), bytes(CONSUMERS.get(i % 3)), 1_000 + i, i % 5);
+        }
+      }
+    });
   }
 
   /**
@@ -67,17 +66,16 @@ class ConsumerGroupTest {
    */
   private static List<String> describe(DecidedRows rows, Key key) {
     List<GroupRecord> all = new ArrayList<>();
-    rows.run(
-        objects -> {
-          for (ConsumerGroup group : objects.stream(key).groups().all()) {
-            all.add(group.state());
-            group.pending(StreamId.ZERO, StreamId.MAX).forEach(all::add);
-            for (Consumer consumer : group.consumers()) {
-              all.add(consumer);
-              group.pendingOf(consumer, StreamId.ZERO, StreamId.MAX).forEach(all::add);
-            }
-          }
-        });
+    rows.run(objects -> {
+      for (ConsumerGroup group : objects.stream(key).groups().all()) {
+        all.add(group.state());
+        group.pending(StreamId.ZERO, StreamId.MAX).forEach(all::add);
+        for (Consumer consumer : group.consumers()) {
+          all.add(consumer);
+          group.pendingOf(consumer, StreamId.ZERO, StreamId.MAX).forEach(all::add);
+        }
+      }
+    });
     return all.stream()
         .map(row -> Key.encoded(row.fieldName()) + "=" + Key.encoded(row.encode()))
         .toList();
@@ -92,34 +90,33 @@ class ConsumerGroupTest {
     for (int step = 0; step < 1_000; step++) {
       StreamId id = id(1 + random.nextInt(8));
       String name = CONSUMERS.get(random.nextInt(3));
-      rows.run(
-          objects -> {
-            ConsumerGroup group = group(objects);
-            if (random.nextInt(20) == 0) {
-              group.delete(group.consumer(bytes(name)));
-              group.markSeen(bytes(name), 77);
-              owners.values().removeIf(name::equals);
-            } else if (random.nextBoolean()) {
-              group.assign(id, bytes(name), 1, 1);
-              owners.put(id, name);
-            } else {
-              assertThat(group.acknowledge(id))
-                  .as("seed %d", seed)
-                  .isEqualTo(owners.remove(id) != null);
-            }
-            assertThat(group.pending(StreamId.ZERO, StreamId.MAX))
-                .as("seed %d", seed)
-                .extracting(Pending::id)
-                .containsExactlyElementsOf(owners.keySet());
-            Consumer consumer = group.consumer(bytes(name));
-            List<StreamId> owned =
-                owners.keySet().stream().filter(one -> owners.get(one).equals(name)).toList();
-            assertThat(group.pendingOf(consumer, StreamId.ZERO, StreamId.MAX))
-                .as("seed %d", seed)
-                .extracting(Pending::id)
-                .containsExactlyElementsOf(owned);
-            assertThat(consumer.pending().count()).as("seed %d", seed).isEqualTo(owned.size());
-          });
+      rows.run(objects -> {
+        ConsumerGroup group = group(objects);
+        if (random.nextInt(20) == 0) {
+          group.delete(group.consumer(bytes(name)));
+          group.markSeen(bytes(name), 77);
+          owners.values().removeIf(name::equals);
+        } else if (random.nextBoolean()) {
+          group.assign(id, bytes(name), 1, 1);
+          owners.put(id, name);
+        } else {
+          assertThat(group.acknowledge(id))
+              .as("seed %d", seed)
+              .isEqualTo(owners.remove(id) != null);
+        }
+        assertThat(group.pending(StreamId.ZERO, StreamId.MAX))
+            .as("seed %d", seed)
+            .extracting(Pending::id)
+            .containsExactlyElementsOf(owners.keySet());
+        Consumer consumer = group.consumer(bytes(name));
+        List<StreamId> owned =
+            owners.keySet().stream().filter(one -> owners.get(one).equals(name)).toList();
+        assertThat(group.pendingOf(consumer, StreamId.ZERO, StreamId.MAX))
+            .as("seed %d", seed)
+            .extracting(Pending::id)
+            .containsExactlyElementsOf(owned);
+        assertThat(consumer.pending().count()).as("seed %d", seed).isEqualTo(owned.size());
+      });
     }
   }
 
@@ -147,20 +144,19 @@ class ConsumerGroupTest {
   @ValueSource(strings = {"delete", "expire", "overwrite", "destroy"})
   void removingAnEmptyStreamRemovesAllRowsOfItsGroups(String end) {
     fill(9);
-    rows.run(
-        objects -> {
-          objects.stream(KEY).trim(0, null, Long.MAX_VALUE);
-          objects.expireAt(KEY, objects.millis() + 1);
-          if (end.equals("overwrite")) {
-            objects.setValue(KEY, bytes("x"), ObjectStore.NEVER);
-          } else if (end.equals("destroy")) {
-            objects.stream(KEY).groups().all().forEach(ConsumerGroup::destroy);
-            assertThat(objects.find(KEY).rows() + objects.find(KEY).bytes()).isZero();
-          }
-          if (!end.equals("expire")) {
-            objects.delete(KEY);
-          }
-        });
+    rows.run(objects -> {
+      objects.stream(KEY).trim(0, null, Long.MAX_VALUE);
+      objects.expireAt(KEY, objects.millis() + 1);
+      if (end.equals("overwrite")) {
+        objects.setValue(KEY, bytes("x"), ObjectStore.NEVER);
+      } else if (end.equals("destroy")) {
+        objects.stream(KEY).groups().all().forEach(ConsumerGroup::destroy);
+        assertThat(objects.find(KEY).rows() + objects.find(KEY).bytes()).isZero();
+      }
+      if (!end.equals("expire")) {
+        objects.delete(KEY);
+      }
+    });
     rows.millis++;
     rows.run(objects -> new Cleaner(objects).expire(100));
     rows.run(objects -> new Cleaner(objects).clear(100));
@@ -192,11 +188,10 @@ class ConsumerGroupTest {
     List<Key> changed = new ArrayList<>();
     ChangeIndex.since(rows, next, changed::add);
     assertThat(changed).isEmpty();
-    rows.run(
-        objects -> {
-          group(objects).acknowledge(id(1));
-          assertThat(objects.takeChanged()).isEmpty();
-        });
+    rows.run(objects -> {
+      group(objects).acknowledge(id(1));
+      assertThat(objects.takeChanged()).isEmpty();
+    });
     ChangeIndex.since(rows, next, changed::add);
     assertThat(changed).containsExactly(KEY);
   }

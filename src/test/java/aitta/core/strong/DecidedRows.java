@@ -57,11 +57,10 @@ public final class DecidedRows implements Rows {
   }
 
   public void run(Consumer<ObjectStore> work) {
-    decide(
-        store -> {
-          work.accept(store);
-          return null;
-        });
+    decide(store -> {
+      work.accept(store);
+      return null;
+    });
   }
 
   /** Runs an {@link IndexRebuild}, and returns the keys that it reports as lost. */

@@ -39,19 +39,18 @@ class GoldenRowsTest {
     samples.forEach(
         (name, value) -> table.rows.put(HEX.parseHex("" + name), HEX.parseHex("" + value)));
 
-    table.run(
-        store -> {
-          assertThat(store.value(VALUE)).isEqualTo(RYE);
-          assertThat(store.fields(MAP, ObjectType.MAP).get(RYE)).isEqualTo(OATS);
-          assertThat(store.fields(SET, ObjectType.SET).has(RYE)).isTrue();
-          assertThat(store.sortedSet(SORTED).score(RYE)).isEqualTo(1.5);
-          assertThat(store.sortedSet(SORTED).rank(RYE)).isEqualTo(1);
-          assertThat(store.list(LIST).count()).isEqualTo(2);
-          assertThat(store.list(LIST).get(1)).isEqualTo(RYE);
-          assertThat(store.stream(STREAM).entry(ID).fields()).containsExactly(RYE, OATS);
-          ConsumerGroup group = store.stream(STREAM).groups().find(RYE);
-          assertThat(group.pendingOf(group.consumer(OATS), StreamId.ZERO, StreamId.MAX)).hasSize(1);
-        });
+    table.run(store -> {
+      assertThat(store.value(VALUE)).isEqualTo(RYE);
+      assertThat(store.fields(MAP, ObjectType.MAP).get(RYE)).isEqualTo(OATS);
+      assertThat(store.fields(SET, ObjectType.SET).has(RYE)).isTrue();
+      assertThat(store.sortedSet(SORTED).score(RYE)).isEqualTo(1.5);
+      assertThat(store.sortedSet(SORTED).rank(RYE)).isEqualTo(1);
+      assertThat(store.list(LIST).count()).isEqualTo(2);
+      assertThat(store.list(LIST).get(1)).isEqualTo(RYE);
+      assertThat(store.stream(STREAM).entry(ID).fields()).containsExactly(RYE, OATS);
+      ConsumerGroup group = store.stream(STREAM).groups().find(RYE);
+      assertThat(group.pendingOf(group.consumer(OATS), StreamId.ZERO, StreamId.MAX)).hasSize(1);
+    });
     table.passTo(EXPIRY + 1);
     table.run(store -> assertThat(store.find(VALUE)).isNull());
   }
@@ -59,20 +58,19 @@ class GoldenRowsTest {
   /** Prints samples of the current format. */
   public static void main(String[] args) {
     DecidedRows table = new DecidedRows();
-    table.run(
-        store -> {
-          store.setValue(VALUE, RYE, EXPIRY);
-          store.fields(MAP, ObjectType.MAP).put(RYE, OATS);
-          store.fields(SET, ObjectType.SET).add(RYE);
-          store.sortedSet(SORTED).put(RYE, 1.5);
-          store.sortedSet(SORTED).put(OATS, -2);
-          store.list(LIST).addLast(RYE);
-          store.list(LIST).addFirst(OATS);
-          store.stream(STREAM).add(ID, List.of(RYE, OATS));
-          ConsumerGroup group = store.stream(STREAM).groups().create(RYE, ID, 1);
-          group.markSeen(OATS, 7);
-          group.assign(ID, OATS, 7, 1);
-        });
+    table.run(store -> {
+      store.setValue(VALUE, RYE, EXPIRY);
+      store.fields(MAP, ObjectType.MAP).put(RYE, OATS);
+      store.fields(SET, ObjectType.SET).add(RYE);
+      store.sortedSet(SORTED).put(RYE, 1.5);
+      store.sortedSet(SORTED).put(OATS, -2);
+      store.list(LIST).addLast(RYE);
+      store.list(LIST).addFirst(OATS);
+      store.stream(STREAM).add(ID, List.of(RYE, OATS));
+      ConsumerGroup group = store.stream(STREAM).groups().create(RYE, ID, 1);
+      group.markSeen(OATS, 7);
+      group.assign(ID, OATS, 7, 1);
+    });
     System.out.println(
         "# Rows of a strong bucket, as name = value in hex. This file never changes.");
     table.rows.forEach(

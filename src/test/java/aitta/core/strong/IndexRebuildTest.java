@@ -20,15 +20,14 @@ class IndexRebuildTest {
 
   @BeforeEach
   void fill() {
-    rows.run(
-        objects -> {
-          objects.setValue(VALUE, bytes(1), rows.millis + 1_000);
-          objects.list(LIST).addLast(bytes(1));
-          objects.list(LIST).addLast(bytes(2));
-          for (int i = 0; i < MEMBERS; i++) {
-            objects.sortedSet(RANKS).put(bytes(i), bytes(-i));
-          }
-        });
+    rows.run(objects -> {
+      objects.setValue(VALUE, bytes(1), rows.millis + 1_000);
+      objects.list(LIST).addLast(bytes(1));
+      objects.list(LIST).addLast(bytes(2));
+      for (int i = 0; i < MEMBERS; i++) {
+        objects.sortedSet(RANKS).put(bytes(i), bytes(-i));
+      }
+    });
   }
 
   @Test
@@ -49,13 +48,12 @@ class IndexRebuildTest {
     assertThat(ChangeIndex.isCompleteSince(rows, 2 << 20)).isFalse();
     assertThat(rows.get(Layout.REBUILD)).isNull();
     assertThat(rows.get(Layout.expiryRow(rows.millis + 1_000, Layout.object(VALUE)))).isNotNull();
-    rows.run(
-        objects -> {
-          assertThat(objects.bucket("b").size()).isEqualTo(size);
-          for (int i = 0; i < MEMBERS; i += 99) {
-            assertThat(objects.sortedSet(RANKS).rank(bytes(i))).isEqualTo(MEMBERS - 1 - i);
-          }
-        });
+    rows.run(objects -> {
+      assertThat(objects.bucket("b").size()).isEqualTo(size);
+      for (int i = 0; i < MEMBERS; i += 99) {
+        assertThat(objects.sortedSet(RANKS).rank(bytes(i))).isEqualTo(MEMBERS - 1 - i);
+      }
+    });
   }
 
   @Test
@@ -94,10 +92,9 @@ class IndexRebuildTest {
 
     assertThat(rows.rebuild()).isEmpty();
     assertThat(rows.get(Layout.object(VALUE))).isEqualTo(newer);
-    rows.run(
-        objects ->
-            assertThat(objects.rows().beforeFirst())
-                .isGreaterThan(StoredObject.decode(VALUE, newer).change()));
+    rows.run(objects ->
+        assertThat(objects.rows().beforeFirst())
+            .isGreaterThan(StoredObject.decode(VALUE, newer).change()));
   }
 
   private static byte[] bytes(int number) {

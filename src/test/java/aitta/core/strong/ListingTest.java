@@ -20,13 +20,12 @@ class ListingTest {
 
   @BeforeEach
   void write() {
-    decided.run(
-        objects -> {
-          objects.setValue(Key.of("a", "x"), new byte[3], ObjectStore.NEVER);
-          objects.setValue(Key.of("b", "k1"), new byte[5], ObjectStore.NEVER);
-          objects.fields(Key.of("b", "k2"), ObjectType.MAP).put(new byte[] {'f'}, new byte[9]);
-          objects.setValue(Key.of("b", "l"), new byte[7], decided.millis + 10);
-        });
+    decided.run(objects -> {
+      objects.setValue(Key.of("a", "x"), new byte[3], ObjectStore.NEVER);
+      objects.setValue(Key.of("b", "k1"), new byte[5], ObjectStore.NEVER);
+      objects.fields(Key.of("b", "k2"), ObjectType.MAP).put(new byte[] {'f'}, new byte[9]);
+      objects.setValue(Key.of("b", "l"), new byte[7], decided.millis + 10);
+    });
   }
 
   @Test

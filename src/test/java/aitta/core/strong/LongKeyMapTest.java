@@ -25,19 +25,18 @@ class LongKeyMapTest {
     for (int step = 0; step < 600; step++) {
       byte[] key = key(random);
       byte[] value = {(byte) step};
-      decided.run(
-          objects -> {
-            LongKeyMap map = open(objects);
-            byte[] present = model.ceilingKey(key);
-            if (present != null && random.nextInt(5) < 2) {
-              map.remove(present);
-              model.remove(present);
-            } else {
-              map.put(key, value);
-              model.put(key, value);
-            }
-            compareRange(map, model, random);
-          });
+      decided.run(objects -> {
+        LongKeyMap map = open(objects);
+        byte[] present = model.ceilingKey(key);
+        if (present != null && random.nextInt(5) < 2) {
+          map.remove(present);
+          model.remove(present);
+        } else {
+          map.put(key, value);
+          model.put(key, value);
+        }
+        compareRange(map, model, random);
+      });
     }
     decided.run(objects -> model.keySet().forEach(open(objects)::remove));
     assertThat(decided.rows).isEmpty();
@@ -50,11 +49,10 @@ class LongKeyMapTest {
     high[high.length - 1] = 1;
     decided.run(objects -> List.of(high, low).forEach(key -> open(objects).put(key, new byte[0])));
 
-    decided.run(
-        objects ->
-            assertThat(open(objects).all())
-                .extracting(entry -> Arrays.hashCode(entry.key()))
-                .containsExactly(Arrays.hashCode(low), Arrays.hashCode(high)));
+    decided.run(objects ->
+        assertThat(open(objects).all())
+            .extracting(entry -> Arrays.hashCode(entry.key()))
+            .containsExactly(Arrays.hashCode(low), Arrays.hashCode(high)));
   }
 
   private static void compareRange(LongKeyMap map, TreeMap<byte[], byte[]> model, Random random) {

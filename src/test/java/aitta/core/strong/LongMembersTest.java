@@ -34,13 +34,12 @@ class LongMembersTest {
   void sortedSetAddAndPopStayCheapWhenManyMembersShareALongPrefix() {
     add(3_000);
     decided.sought = 0;
-    decided.run(
-        objects -> {
-          StoredSortedSet jobs = objects.sortedSet(KEY);
-          jobs.put(member(1_500_000), 1);
-          assertThat(number(jobs.fromRank(0, false).iterator().next().name())).isZero();
-          jobs.remove(member(0));
-        });
+    decided.run(objects -> {
+      StoredSortedSet jobs = objects.sortedSet(KEY);
+      jobs.put(member(1_500_000), 1);
+      assertThat(number(jobs.fromRank(0, false).iterator().next().name())).isZero();
+      jobs.remove(member(0));
+    });
     assertThat(decided.sought).isLessThan(30);
   }
 

@@ -59,13 +59,12 @@ class ObjectStoreModelTest {
     decided.entry = 1500;
     decided.run(this::compare);
     decided.millis += 100;
-    decided.run(
-        store -> {
-          store.bucket("b").delete(new byte[0], 100);
-          Cleaner cleaner = new Cleaner(store);
-          assertThat(cleaner.clear(1_000_000)).isFalse();
-          assertThat(cleaner.forget(new ChangeIndex.Keep(0, 0), 1_000_000)).isFalse();
-        });
+    decided.run(store -> {
+      store.bucket("b").delete(new byte[0], 100);
+      Cleaner cleaner = new Cleaner(store);
+      assertThat(cleaner.clear(1_000_000)).isFalse();
+      assertThat(cleaner.forget(new ChangeIndex.Keep(0, 0), 1_000_000)).isFalse();
+    });
     assertThat(decided.rows).hasSize(1); // Only the row that validates change feed cursors remains.
   }
 
@@ -79,16 +78,15 @@ class ObjectStoreModelTest {
     boolean fails = random.nextBoolean();
     Runnable work =
         () ->
-            store.atomically(
-                () -> {
-                  for (int i = random.nextInt(5); i >= 0; i--) {
-                    act(store);
-                  }
-                  if (fails) {
-                    throw new IllegalStateException("on purpose");
-                  }
-                  return null;
-                });
+            store.atomically(() -> {
+              for (int i = random.nextInt(5); i >= 0; i--) {
+                act(store);
+              }
+              if (fails) {
+                throw new IllegalStateException("on purpose");
+              }
+              return null;
+            });
     if (fails) {
       assertThatThrownBy(work::run).hasMessage("on purpose");
       model = before;
@@ -219,10 +217,9 @@ class ObjectStoreModelTest {
     } else {
       fields
           .all()
-          .forEach(
-              field ->
-                  assertThat(text(field.value().bytes()))
-                      .isEqualTo(expected.fields().get(text(field.name()))));
+          .forEach(field ->
+              assertThat(text(field.value().bytes()))
+                  .isEqualTo(expected.fields().get(text(field.name()))));
     }
   }
 

@@ -30,19 +30,17 @@ class StoredListTest {
   void matchesAnArrayListUnderRandomOperations(long seed) {
     random = new Random(seed);
     for (int entry = 0; entry < 800; entry++) {
-      decided.run(
-          store -> {
-            for (int i = random.nextInt(5); i >= 0; i--) {
-              change(store);
-            }
-            compare(store);
-          });
+      decided.run(store -> {
+        for (int i = random.nextInt(5); i >= 0; i--) {
+          change(store);
+        }
+        compare(store);
+      });
     }
-    decided.run(
-        store -> {
-          store.delete(JOBS);
-          new Cleaner(store).clear(1_000_000);
-        });
+    decided.run(store -> {
+      store.delete(JOBS);
+      new Cleaner(store).clear(1_000_000);
+    });
     assertThat(decided.ofObjects()).isEmpty();
   }
 
@@ -117,12 +115,11 @@ class StoredListTest {
 
   @Test
   void pushAndPopOnALongListChangeOnlyAFewRows() {
-    decided.run(
-        store -> {
-          for (int i = 0; i < 50_000; i++) {
-            store.list(JOBS).addLast(bytes("" + i));
-          }
-        });
+    decided.run(store -> {
+      for (int i = 0; i < 50_000; i++) {
+        store.list(JOBS).addLast(bytes("" + i));
+      }
+    });
     Transaction entry = new Transaction(decided, ++decided.entry, decided.millis);
     StoredList list = new ObjectStore(entry).list(JOBS);
     list.addFirst(bytes("first"));
@@ -134,25 +131,23 @@ class StoredListTest {
 
   @Test
   void accessWithTheWrongTypeThrows() {
-    decided.run(
-        store -> {
-          store.list(JOBS).addLast(bytes("a"));
-          assertThatThrownBy(() -> store.value(JOBS)).isInstanceOf(WrongTypeException.class);
-          assertThatThrownBy(() -> store.sortedSet(JOBS)).isInstanceOf(WrongTypeException.class);
-          store.setValue(OTHER, bytes("a"), ObjectStore.NEVER);
-          assertThatThrownBy(() -> store.list(OTHER)).isInstanceOf(WrongTypeException.class);
-        });
+    decided.run(store -> {
+      store.list(JOBS).addLast(bytes("a"));
+      assertThatThrownBy(() -> store.value(JOBS)).isInstanceOf(WrongTypeException.class);
+      assertThatThrownBy(() -> store.sortedSet(JOBS)).isInstanceOf(WrongTypeException.class);
+      store.setValue(OTHER, bytes("a"), ObjectStore.NEVER);
+      assertThatThrownBy(() -> store.list(OTHER)).isInstanceOf(WrongTypeException.class);
+    });
   }
 
   @Test
   void elementsCanBeRestoredInAnyOrder() {
-    decided.run(
-        store -> {
-          for (String element : List.of("a", "b", "c", "d")) {
-            store.list(OTHER).addFirst(bytes(element));
-          }
-          store.expireAt(OTHER, store.millis() + 1000);
-        });
+    decided.run(store -> {
+      for (String element : List.of("a", "b", "c", "d")) {
+        store.list(OTHER).addFirst(bytes(element));
+      }
+      store.expireAt(OTHER, store.millis() + 1000);
+    });
     List<Key> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
     SavedObjects.visit(
@@ -163,16 +158,15 @@ class StoredListTest {
           values.add(version.versions().get(0).value());
           assertThat(version.versions().get(0).expiresAtMillis()).isPositive();
         });
-    decided.run(
-        store -> {
-          for (int i : new int[] {2, 0, 3, 1, 3}) {
-            store.list(JOBS).restore(keys.get(i).part(), values.get(i));
-          }
-          for (String element : List.of("d", "c", "b", "a")) {
-            assertThat(text(store.list(JOBS).removeFirst())).isEqualTo(element);
-          }
-          assertThat(store.find(JOBS)).isNull();
-        });
+    decided.run(store -> {
+      for (int i : new int[] {2, 0, 3, 1, 3}) {
+        store.list(JOBS).restore(keys.get(i).part(), values.get(i));
+      }
+      for (String element : List.of("d", "c", "b", "a")) {
+        assertThat(text(store.list(JOBS).removeFirst())).isEqualTo(element);
+      }
+      assertThat(store.find(JOBS)).isNull();
+    });
   }
 
   private static byte[] bytes(String text) {

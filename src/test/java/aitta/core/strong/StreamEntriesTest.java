@@ -25,14 +25,13 @@ class StreamEntriesTest {
   }
 
   private List<Long> idsOf(Key key) {
-    return decided.decide(
-        objects -> {
-          List<Long> ids = new ArrayList<>();
-          for (Entry entry : objects.stream(key).range(StreamId.ZERO, StreamId.MAX, false)) {
-            ids.add(entry.id().millis());
-          }
-          return ids;
-        });
+    return decided.decide(objects -> {
+      List<Long> ids = new ArrayList<>();
+      for (Entry entry : objects.stream(key).range(StreamId.ZERO, StreamId.MAX, false)) {
+        ids.add(entry.id().millis());
+      }
+      return ids;
+    });
   }
 
   /**
@@ -43,13 +42,12 @@ class StreamEntriesTest {
   void appendAndTrimCostDoesNotGrowWithStreamLength() {
     decided.run(objects -> add(objects.stream(KEY), 1));
     long rows = costOfAnother(2);
-    decided.run(
-        objects -> {
-          for (int i = 3; i < 20_000; i++) {
-            add(objects.stream(KEY), i);
-          }
-          objects.stream(KEY).trim(1_000, null, Long.MAX_VALUE);
-        });
+    decided.run(objects -> {
+      for (int i = 3; i < 20_000; i++) {
+        add(objects.stream(KEY), i);
+      }
+      objects.stream(KEY).trim(1_000, null, Long.MAX_VALUE);
+    });
     assertThat(costOfAnother(20_000)).isEqualTo(rows);
   }
 
@@ -66,33 +64,30 @@ class StreamEntriesTest {
 
   @Test
   void streamStillExistsAfterItsLastEntryIsRemoved() {
-    decided.run(
-        objects -> {
-          add(objects.stream(KEY), 1);
-          objects.stream(KEY).remove(new StreamId(1, 0));
-        });
-    decided.run(
-        objects -> {
-          assertThat(objects.find(KEY)).isNotNull();
-          assertThat(objects.stream(KEY).head().last()).isEqualTo(new StreamId(1, 0));
-          add(objects.stream(KEY), 2);
-          objects.delete(KEY);
-        });
+    decided.run(objects -> {
+      add(objects.stream(KEY), 1);
+      objects.stream(KEY).remove(new StreamId(1, 0));
+    });
+    decided.run(objects -> {
+      assertThat(objects.find(KEY)).isNotNull();
+      assertThat(objects.stream(KEY).head().last()).isEqualTo(new StreamId(1, 0));
+      add(objects.stream(KEY), 2);
+      objects.delete(KEY);
+    });
     decided.run(objects -> new Cleaner(objects).clear(100));
     assertThat(decided.ofObjects()).isEmpty();
   }
 
   @Test
   void streamIsRestoredFromBackupRowsInAnyOrder() {
-    decided.run(
-        objects -> {
-          for (int i = 1; i < 9; i++) {
-            add(objects.stream(KEY), i);
-          }
-          objects.stream(KEY).remove(new StreamId(4, 0));
-          objects.stream(KEY).remove(new StreamId(8, 0));
-          objects.stream(KEY).trim(4, null, 9);
-        });
+    decided.run(objects -> {
+      for (int i = 1; i < 9; i++) {
+        add(objects.stream(KEY), i);
+      }
+      objects.stream(KEY).remove(new StreamId(4, 0));
+      objects.stream(KEY).remove(new StreamId(8, 0));
+      objects.stream(KEY).trim(4, null, 9);
+    });
     List<Rows.Row> parts = new ArrayList<>();
     SavedObjects.<RuntimeException>visit(
         decided,
@@ -104,10 +99,9 @@ class StreamEntriesTest {
       decided.run(objects -> objects.stream(COPY).restore(part.name(), part.value()));
     }
     assertThat(idsOf(COPY)).isEqualTo(idsOf(KEY)).hasSize(4);
-    decided.run(
-        objects -> {
-          assertThat(objects.stream(COPY).head()).isEqualTo(objects.stream(KEY).head());
-          assertThat(objects.find(COPY).bytes()).isEqualTo(objects.find(KEY).bytes());
-        });
+    decided.run(objects -> {
+      assertThat(objects.stream(COPY).head()).isEqualTo(objects.stream(KEY).head());
+      assertThat(objects.find(COPY).bytes()).isEqualTo(objects.find(KEY).bytes());
+    });
   }
 }

@@ -91,32 +91,29 @@ class SiblingsLawsTest {
 
   @Test
   void stateIncludesAnotherExactlyWhenJoiningThemChangesNothing() {
-    forTriples(
-        (x, y, z) -> {
-          assertThat(x.includes(y)).isEqualTo(x.join(y).equals(x));
-          assertThat(x.join(y).includes(x) && x.join(y).includes(y)).isTrue();
-          assertThat(x.join(z).join(y).includes(y.join(z))).isTrue();
-          assertThat(x.includes(y) && y.includes(x)).isEqualTo(x.equals(y));
-        });
+    forTriples((x, y, z) -> {
+      assertThat(x.includes(y)).isEqualTo(x.join(y).equals(x));
+      assertThat(x.join(y).includes(x) && x.join(y).includes(y)).isTrue();
+      assertThat(x.join(z).join(y).includes(y.join(z))).isTrue();
+      assertThat(x.includes(y) && y.includes(x)).isEqualTo(x.equals(y));
+    });
   }
 
   @Test
   void mergingADigestEqualsAFullJoinIfAllItsVersionsAreKnown() {
-    forTriples(
-        (x, y, z) ->
-            assertThat(x.informedBy(y.digest()))
-                .isEqualTo(x.digest().lacksVersionOf(y.digest()) ? x : x.join(y)));
+    forTriples((x, y, z) ->
+        assertThat(x.informedBy(y.digest()))
+            .isEqualTo(x.digest().lacksVersionOf(y.digest()) ? x : x.join(y)));
   }
 
   @Test
   void causalContextFromAReadCoversAllReturnedVersionsAndNoUnseenWrites() {
-    forStates(
-        x -> {
-          for (ClientContext seen : List.of(x.seen(), x.abbreviated())) {
-            assertThat(x.versions()).allMatch(version -> seen.context().covers(version.dot()));
-            assertThat(x.context().covers(seen.context())).isTrue();
-          }
-        });
+    forStates(x -> {
+      for (ClientContext seen : List.of(x.seen(), x.abbreviated())) {
+        assertThat(x.versions()).allMatch(version -> seen.context().covers(version.dot()));
+        assertThat(x.context().covers(seen.context())).isTrue();
+      }
+    });
   }
 
   /**
@@ -126,29 +123,27 @@ class SiblingsLawsTest {
   @Test
   void expandingAShortenedCausalContextNeverSupersedesAdditionalLiveVersions() {
     NodeId owner = new NodeId("owner");
-    forTriples(
-        (x, y, z) -> {
-          HistoryRound round = new HistoryRound(x.abbreviated(), owner, List.of(owner));
-          round.replied(owner, y.digest());
-          for (Version version : y.join(z).versions()) {
-            assertThat(round.context().context().covers(version.dot()))
-                .isEqualTo(x.abbreviated().context().covers(version.dot()));
-          }
-        });
+    forTriples((x, y, z) -> {
+      HistoryRound round = new HistoryRound(x.abbreviated(), owner, List.of(owner));
+      round.replied(owner, y.digest());
+      for (Version version : y.join(z).versions()) {
+        assertThat(round.context().context().covers(version.dot()))
+            .isEqualTo(x.abbreviated().context().covers(version.dot()));
+      }
+    });
   }
 
   @Test
   void sizeLivenessAndTimestampAccessorsAgreeWithTheStoredVersions() {
-    forStates(
-        x -> {
-          List<Version> versions = x.versions();
-          assertThat(x.valueBytes())
-              .isEqualTo(versions.stream().mapToLong(version -> version.value().length).sum());
-          assertThat(x.hasLive(0)).isEqualTo(versions.stream().anyMatch(v -> !v.deleted()));
-          assertThat(versions).allMatch(version -> x.find(version.dot()) == version);
-          assertThat(versions).allMatch(v -> v.timestamp() <= x.highestTimestamp());
-          assertThat(versions.stream().filter(Version::latest).count()).isLessThanOrEqualTo(1);
-        });
+    forStates(x -> {
+      List<Version> versions = x.versions();
+      assertThat(x.valueBytes())
+          .isEqualTo(versions.stream().mapToLong(version -> version.value().length).sum());
+      assertThat(x.hasLive(0)).isEqualTo(versions.stream().anyMatch(v -> !v.deleted()));
+      assertThat(versions).allMatch(version -> x.find(version.dot()) == version);
+      assertThat(versions).allMatch(v -> v.timestamp() <= x.highestTimestamp());
+      assertThat(versions.stream().filter(Version::latest).count()).isLessThanOrEqualTo(1);
+    });
   }
 
   private static Siblings decoded(Siblings siblings) {

@@ -57,15 +57,14 @@ class StoredFormatsTest {
   private Map<String, String> written() {
     Map<String, String> written = new LinkedHashMap<>();
     VersionSamples.sets()
-        .forEach(
-            (name, siblings) -> {
-              Output digest = new Output(0);
-              siblings.digest().writeTo(digest);
-              written.put("siblings " + name, HEX.formatHex(SiblingsFormat.encode(siblings)));
-              written.put("digest " + name, HEX.formatHex(digest.toBytes()));
-              written.put("token " + name, tokens.encode(KEY, siblings.seen()));
-              written.put("abbreviated " + name, tokens.encode(KEY, siblings.abbreviated()));
-            });
+        .forEach((name, siblings) -> {
+          Output digest = new Output(0);
+          siblings.digest().writeTo(digest);
+          written.put("siblings " + name, HEX.formatHex(SiblingsFormat.encode(siblings)));
+          written.put("digest " + name, HEX.formatHex(digest.toBytes()));
+          written.put("token " + name, tokens.encode(KEY, siblings.seen()));
+          written.put("abbreviated " + name, tokens.encode(KEY, siblings.abbreviated()));
+        });
     return written;
   }
 

@@ -77,13 +77,11 @@ public final class InsertWorkload implements AutoCloseable {
   public void awaitMore() {
     int[] before = IntStream.range(0, counts.length()).map(counts::get).toArray();
     await("more acknowledged writes")
-        .until(
-            () ->
-                IntStream.range(0, before.length)
-                    .allMatch(
-                        i ->
-                            counts.get(i) > before[i] + WRITES_PER_PHASE
-                                || running.futures().get(i).isDone()));
+        .until(() ->
+            IntStream.range(0, before.length)
+                .allMatch(i ->
+                    counts.get(i) > before[i] + WRITES_PER_PHASE
+                        || running.futures().get(i).isDone()));
   }
 
   public void finish() {
@@ -98,13 +96,12 @@ public final class InsertWorkload implements AutoCloseable {
 
   /** Asserts that a node returns every write that has been acknowledged so far. */
   public void expectReadable(TestNode node) {
-    forEachAcknowledged(
-        path -> {
-          Reply read = RingChecks.getWhenAvailable(node, path + query);
-          // A write whose first owner is slow can be stored twice, as equal siblings.
-          assertThat(read.status() == 300 ? read.siblingTexts() : List.of(read.expect(200).text()))
-              .containsOnly(path);
-        });
+    forEachAcknowledged(path -> {
+      Reply read = RingChecks.getWhenAvailable(node, path + query);
+      // A write whose first owner is slow can be stored twice, as equal siblings.
+      assertThat(read.status() == 300 ? read.siblingTexts() : List.of(read.expect(200).text()))
+          .containsOnly(path);
+    });
   }
 
   /** Runs a check for the path of every acknowledged write, on several threads. */

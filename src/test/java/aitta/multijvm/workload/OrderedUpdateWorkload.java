@@ -82,15 +82,14 @@ public final class OrderedUpdateWorkload {
    */
   public OrderedUpdateWorkload(List<TestNode> nodes, Map<Port, Integer> objects) {
     this.nodes = List.copyOf(nodes);
-    objects.forEach(
-        (port, count) -> {
-          Map<String, OrderedUpdateLedger> its = new TreeMap<>();
-          for (int i = 0; i < count; i++) {
-            String key = fresh + "-" + i;
-            its.put(key, new OrderedUpdateLedger(port + " " + key));
-          }
-          ledgers.put(port, its);
-        });
+    objects.forEach((port, count) -> {
+      Map<String, OrderedUpdateLedger> its = new TreeMap<>();
+      for (int i = 0; i < count; i++) {
+        String key = fresh + "-" + i;
+        its.put(key, new OrderedUpdateLedger(port + " " + key));
+      }
+      ledgers.put(port, its);
+    });
     nodes.get(0).client().putJson(Paths.bucket(fresh), "{\"consistency\":\"strong\"}").expect(200);
   }
 
@@ -114,20 +113,15 @@ public final class OrderedUpdateWorkload {
   public Workers.Running<Integer> start() {
     record Assignment(TestNode node, Port port, int range, List<String> keys) {}
     List<Assignment> assignments = new ArrayList<>();
-    ledgers.forEach(
-        (port, its) -> {
-          Map<Integer, List<String>> byRange = new TreeMap<>();
-          its.keySet()
-              .forEach(
-                  key ->
-                      byRange
-                          .computeIfAbsent(rangeOf(port, key), range -> new ArrayList<>())
-                          .add(key));
-          for (TestNode node : nodes) {
-            byRange.forEach(
-                (range, keys) -> assignments.add(new Assignment(node, port, range, keys)));
-          }
-        });
+    ledgers.forEach((port, its) -> {
+      Map<Integer, List<String>> byRange = new TreeMap<>();
+      its.keySet()
+          .forEach(key ->
+              byRange.computeIfAbsent(rangeOf(port, key), range -> new ArrayList<>()).add(key));
+      for (TestNode node : nodes) {
+        byRange.forEach((range, keys) -> assignments.add(new Assignment(node, port, range, keys)));
+      }
+    });
     return Workers.start(
         assignments.size(),
         worker -> {
@@ -235,22 +229,20 @@ public final class OrderedUpdateWorkload {
   public void awaitRecovery(Workers.Running<Integer> running) {
     await("all objects to accept writes")
         .failFast("the writers have ended", running::isDone)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        recoveryMillis().entrySet().stream()
-                            .filter(one -> one.getValue() == Long.MAX_VALUE)
-                            .map(Map.Entry::getKey)
-                            .map(
-                                one ->
-                                    one.node().id()
-                                        + " "
-                                        + one.port()
-                                        + " range "
-                                        + rangeOf(one.port(), one.key()))
-                            .distinct())
-                    .as("writers without progress; the last error was %s", lastError)
-                    .isEmpty());
+        .untilAsserted(() ->
+            assertThat(
+                    recoveryMillis().entrySet().stream()
+                        .filter(one -> one.getValue() == Long.MAX_VALUE)
+                        .map(Map.Entry::getKey)
+                        .map(one ->
+                            one.node().id()
+                                + " "
+                                + one.port()
+                                + " range "
+                                + rangeOf(one.port(), one.key()))
+                        .distinct())
+                .as("writers without progress; the last error was %s", lastError)
+                .isEmpty());
   }
 
   public void finish(Workers.Running<Integer> running) {
@@ -264,16 +256,15 @@ public final class OrderedUpdateWorkload {
    */
   public Map<Access, Long> recoveryMillis() {
     Map<Access, Long> pauses = new TreeMap<>();
-    ledgers.forEach(
-        (port, its) -> {
-          for (TestNode node : nodes) {
-            for (String key : its.keySet()) {
-              Access access = new Access(node, port, key);
-              Long nanos = recovered.get(access);
-              pauses.put(access, nanos == null ? Long.MAX_VALUE : nanos / 1_000_000);
-            }
-          }
-        });
+    ledgers.forEach((port, its) -> {
+      for (TestNode node : nodes) {
+        for (String key : its.keySet()) {
+          Access access = new Access(node, port, key);
+          Long nanos = recovered.get(access);
+          pauses.put(access, nanos == null ? Long.MAX_VALUE : nanos / 1_000_000);
+        }
+      }
+    });
     return pauses;
   }
 

@@ -479,10 +479,9 @@ class BackupTest {
   void openingABackupDetectsMismatchedDuplicateOrMissingNodeFolders() throws IOException {
     save("monday");
     save("tuesday");
-    assertThatThrownBy(
-            () ->
-                SavedCluster.open(
-                    Directories.of(backups.resolve("monday"), backups.resolve("tuesday")), null))
+    assertThatThrownBy(() ->
+            SavedCluster.open(
+                Directories.of(backups.resolve("monday"), backups.resolve("tuesday")), null))
         .hasMessageContaining("tuesday");
     Path share = backups.resolve("monday/n1");
     assertThatThrownBy(() -> SavedCluster.open(Directories.of(share, share), null))

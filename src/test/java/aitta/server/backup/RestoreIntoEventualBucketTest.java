@@ -39,13 +39,12 @@ class RestoreIntoEventualBucketTest {
   void saveValuesAndAList(@TempDir Path home) throws IOException {
     try (SavedNode node = new SavedNode(home, home.resolve("backups"), "n1", Clock.systemUTC())) {
       new WrittenRaftLog(node.store(), 5)
-          .append(
-              objects -> {
-                for (String name : List.of("a1", "a2", "c")) {
-                  objects.setValue(Key.of("redis-0", name), VALUE, 0);
-                }
-                objects.list(Key.of("redis-0", "b")).addLast(VALUE);
-              });
+          .append(objects -> {
+            for (String name : List.of("a1", "a2", "c")) {
+              objects.setValue(Key.of("redis-0", name), VALUE, 0);
+            }
+            objects.list(Key.of("redis-0", "b")).addLast(VALUE);
+          });
       node.save("monday", "n1");
     }
     EDGE.backend.changesFail = new BucketNotEmptyException("plain");

@@ -103,12 +103,11 @@ public final class InProcessCluster implements AutoCloseable {
     List<InProcessNode> running = nodes.stream().filter(InProcessNode::isAlive).toList();
     for (InProcessNode node : running) {
       await(node + " sees all nodes up")
-          .until(
-              () ->
-                  node.view().members().present().stream()
-                          .filter(member -> member.status() == MemberStage.UP)
-                          .count()
-                      == running.size());
+          .until(() ->
+              node.view().members().present().stream()
+                      .filter(member -> member.status() == MemberStage.UP)
+                      .count()
+                  == running.size());
     }
   }
 

@@ -101,10 +101,9 @@ class PeerPortTest {
   void revokingASecretAtRuntimeDisconnectsPeersThatStillUseIt() throws Exception {
     writeSecrets(1, NEW);
     await("the nodes to disconnect from each other")
-        .until(
-            () ->
-                cluster.node(1).reachable().equals(List.of("n1"))
-                    && cluster.node(2).reachable().equals(List.of("n2")));
+        .until(() ->
+            cluster.node(1).reachable().equals(List.of("n1"))
+                && cluster.node(2).reachable().equals(List.of("n2")));
     writeSecrets(2, OLD, NEW); // With these secrets n2 trusts n1, but n1 does not trust n2 yet.
     writeSecrets(1, NEW, OLD);
     cluster.awaitConnected();
@@ -147,11 +146,10 @@ class PeerPortTest {
           .node(2)
           .system()
           .systemActorOf(
-              Behaviors.setup(
-                  context -> {
-                    Adapter.toClassic(context).actorOf(there);
-                    return Behaviors.empty();
-                  }),
+              Behaviors.setup(context -> {
+                Adapter.toClassic(context).actorOf(there);
+                return Behaviors.empty();
+              }),
               "parent",
               org.apache.pekko.actor.typed.Props.empty());
       await("the remote deployment to be rejected or performed")

@@ -83,14 +83,13 @@ class RestartClusterTest {
                 .toCompletableFuture()
                 .join();
         await()
-            .until(
-                () ->
-                    cluster
-                        .node(3 - from)
-                        .context()
-                        .buckets()
-                        .propertiesOf("b" + from)
-                        .equals(changed));
+            .until(() ->
+                cluster
+                    .node(3 - from)
+                    .context()
+                    .buckets()
+                    .propertiesOf("b" + from)
+                    .equals(changed));
       }
 
       cluster.node(3).start();

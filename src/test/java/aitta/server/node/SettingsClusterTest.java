@@ -77,11 +77,10 @@ class SettingsClusterTest {
   private static void awaitSettings(
       InProcessNode node, BucketProperties carts, BucketProperties other, int concurrency) {
     await()
-        .until(
-            () ->
-                of(node, "carts").equals(carts)
-                    && of(node, "other").equals(other)
-                    && concurrency(node) == concurrency);
+        .until(() ->
+            of(node, "carts").equals(carts)
+                && of(node, "other").equals(other)
+                && concurrency(node) == concurrency);
   }
 
   @Test
@@ -223,9 +222,8 @@ class SettingsClusterTest {
       List<BucketProperties> opened = new CopyOnWriteArrayList<>();
       for (InProcessNode node : restored) {
         restore(node, old);
-        node.withData(
-            (settings, directory) ->
-                new IdleDataPlane(context -> opened.add(context.buckets().propertiesOf("carts"))));
+        node.withData((settings, directory) ->
+            new IdleDataPlane(context -> opened.add(context.buckets().propertiesOf("carts"))));
         node.start();
       }
       restored.forEach(node -> assertWaitsFor(node, "[n3]"));

@@ -37,11 +37,10 @@ class CheckpointerTest {
 
   private void awaitShort(Checkpointer checkpointer) {
     await()
-        .untilAsserted(
-            () -> {
-              checkpointer.checkpointIfNeeded();
-              assertThat(system.journal().bytesInUse()).isLessThan(MAX_BYTES);
-            });
+        .untilAsserted(() -> {
+          checkpointer.checkpointIfNeeded();
+          assertThat(system.journal().bytesInUse()).isLessThan(MAX_BYTES);
+        });
   }
 
   @Test

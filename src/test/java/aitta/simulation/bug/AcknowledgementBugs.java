@@ -44,26 +44,23 @@ final class AcknowledgementBugs {
   }
 
   static BugHooks firstAttemptSurvives() {
-    return BugHooks.asked(
-        (node, request, reply) ->
-            request instanceof EventualMessage.Forward forward
-                ? new EventualMessage.Forward(
-                    forward.id(), forward.write(), forward.extraWaitMillis(), ClientContext.NOTHING)
-                : request);
+    return BugHooks.asked((node, request, reply) ->
+        request instanceof EventualMessage.Forward forward
+            ? new EventualMessage.Forward(
+                forward.id(), forward.write(), forward.extraWaitMillis(), ClientContext.NOTHING)
+            : request);
   }
 
   static BugHooks joinRefusedAtClientLimit() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          long max = node.limits().maxSiblingsBytes();
-          boolean large =
-              request instanceof EventualMessage.Store store
-                  ? store.siblings().valueBytes() > max
-                  : request instanceof RangeMessage.StoreSiblings several
-                      && several.siblings().stream()
-                          .anyMatch(one -> one.siblings().valueBytes() > max);
-          return large ? null : request;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      long max = node.limits().maxSiblingsBytes();
+      boolean large =
+          request instanceof EventualMessage.Store store
+              ? store.siblings().valueBytes() > max
+              : request instanceof RangeMessage.StoreSiblings several
+                  && several.siblings().stream().anyMatch(one -> one.siblings().valueBytes() > max);
+      return large ? null : request;
+    });
   }
 
   static BugHooks strictWriteCountsHints() {
@@ -90,28 +87,26 @@ final class AcknowledgementBugs {
   }
 
   static BugHooks earlyAcknowledgement() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (request instanceof EventualMessage.Store store) {
-            reply.tell(new EventualMessage.Stored(store.id(), 0, true, false, 0, 0));
-            return new EventualMessage.Store(0, store.key(), store.siblings(), store.epoch());
-          }
-          return request;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (request instanceof EventualMessage.Store store) {
+        reply.tell(new EventualMessage.Stored(store.id(), 0, true, false, 0, 0));
+        return new EventualMessage.Store(0, store.key(), store.siblings(), store.epoch());
+      }
+      return request;
+    });
   }
 
   static BugHooks siblingNotReported() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof EventualMessage.Stored stored
-                ? new EventualMessage.Stored(
-                    stored.id(),
-                    stored.newestTimestamp(),
-                    stored.caughtUp(),
-                    false,
-                    stored.incarnation(),
-                    stored.seqNr())
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof EventualMessage.Stored stored
+            ? new EventualMessage.Stored(
+                stored.id(),
+                stored.newestTimestamp(),
+                stored.caughtUp(),
+                false,
+                stored.incarnation(),
+                stored.seqNr())
+            : reply);
   }
 
   static BugHooks droppedWrite() {
@@ -123,13 +118,12 @@ final class AcknowledgementBugs {
   }
 
   static BugHooks refusalCounts() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) -> {
-          boolean refused = reply instanceof PeerMessage.Refused;
-          return refused && request instanceof EventualMessage.Store
-              ? new EventualMessage.Stored(reply.id(), 0, true, false, 0, 0)
-              : reply;
-        });
+    return BugHooks.rewritingResponses((node, request, reply) -> {
+      boolean refused = reply instanceof PeerMessage.Refused;
+      return refused && request instanceof EventualMessage.Store
+          ? new EventualMessage.Stored(reply.id(), 0, true, false, 0, 0)
+          : reply;
+    });
   }
 
   static BugHooks hintAfterDecommission() {
@@ -158,42 +152,39 @@ final class AcknowledgementBugs {
   }
 
   static BugHooks droppedDelete() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (request instanceof EventualMessage.Store store
-              && store.siblings().versions().stream().allMatch(Version::deleted)) {
-            reply.tell(new EventualMessage.Stored(store.id(), 0, true, false, 0, 0));
-            return null;
-          }
-          return request;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (request instanceof EventualMessage.Store store
+          && store.siblings().versions().stream().allMatch(Version::deleted)) {
+        reply.tell(new EventualMessage.Stored(store.id(), 0, true, false, 0, 0));
+        return null;
+      }
+      return request;
+    });
   }
 
   static BugHooks earlyHintAcknowledgement() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (request instanceof EventualMessage.StoreHint storeHint) {
-            reply.tell(new EventualMessage.HintStored(storeHint.id(), storeHint.targets()));
-            return new EventualMessage.StoreHint(
-                0, storeHint.key(), storeHint.targets(), storeHint.siblings());
-          }
-          return request;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (request instanceof EventualMessage.StoreHint storeHint) {
+        reply.tell(new EventualMessage.HintStored(storeHint.id(), storeHint.targets()));
+        return new EventualMessage.StoreHint(
+            0, storeHint.key(), storeHint.targets(), storeHint.siblings());
+      }
+      return request;
+    });
   }
 
   static BugHooks hintCountsForAnyOwner() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            request instanceof EventualMessage.StoreHint hint
-                    && reply instanceof EventualMessage.HintStored
-                ? new EventualMessage.HintStored(
-                    reply.id(),
-                    Set.copyOf(
-                        node.process()
-                            .state()
-                            .replicaSetOf(hint.key().range(SimulatedCluster.RANGES))
-                            .owners()))
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        request instanceof EventualMessage.StoreHint hint
+                && reply instanceof EventualMessage.HintStored
+            ? new EventualMessage.HintStored(
+                reply.id(),
+                Set.copyOf(
+                    node.process()
+                        .state()
+                        .replicaSetOf(hint.key().range(SimulatedCluster.RANGES))
+                        .owners()))
+            : reply);
   }
 
   static BugHooks hintDeletedUndelivered() {
@@ -241,29 +232,27 @@ final class AcknowledgementBugs {
    * node to confirm that the write is still wanted.
    */
   private static BugHooks approvingForwards() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) -> {
-          if (request instanceof EventualMessage.Forward
-              && reply instanceof PeerMessage.InProgress underway
-              && underway.proceedId() != 0) {
-            node.process().peers().tell(node.id, new PeerMessage.Proceed(underway.proceedId()));
-            return new PeerMessage.InProgress(underway.id(), 0, ClientContext.NOTHING);
-          }
-          return reply;
-        });
+    return BugHooks.rewritingResponses((node, request, reply) -> {
+      if (request instanceof EventualMessage.Forward
+          && reply instanceof PeerMessage.InProgress underway
+          && underway.proceedId() != 0) {
+        node.process().peers().tell(node.id, new PeerMessage.Proceed(underway.proceedId()));
+        return new PeerMessage.InProgress(underway.id(), 0, ClientContext.NOTHING);
+      }
+      return reply;
+    });
   }
 
   private static BugHooks acknowledging(Class<?> type) {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (!type.isInstance(request)) {
-            return request;
-          }
-          reply.tell(
-              request instanceof EventualMessage.StoreHint storeHint
-                  ? new EventualMessage.HintStored(storeHint.id(), storeHint.targets())
-                  : new EventualMessage.Stored(request.id(), 0, true, false, 0, 0));
-          return null;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (!type.isInstance(request)) {
+        return request;
+      }
+      reply.tell(
+          request instanceof EventualMessage.StoreHint storeHint
+              ? new EventualMessage.HintStored(storeHint.id(), storeHint.targets())
+              : new EventualMessage.Stored(request.id(), 0, true, false, 0, 0));
+      return null;
+    });
   }
 }

@@ -81,9 +81,8 @@ final class AvailabilityBugs {
   }
 
   static BugHooks sealedOwnerRefusesHint() {
-    return refusedWhileSealed(
-        (node, request) ->
-            request instanceof EventualMessage.StoreHint hint && hint.targets().contains(node.id));
+    return refusedWhileSealed((node, request) ->
+        request instanceof EventualMessage.StoreHint hint && hint.targets().contains(node.id));
   }
 
   static BugHooks sealedOwnerRefusesSloppyRead() {
@@ -92,14 +91,13 @@ final class AvailabilityBugs {
 
   private static BugHooks refusedWhileSealed(
       BiPredicate<SimulatedNode, PeerMessage.PeerRequest> isRefused) {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (!isRefused.test(node, request) || !isSealed(node)) {
-            return request;
-          }
-          reply.tell(new PeerMessage.Refused(request.id(), PeerMessage.Reason.DISK, "sealed"));
-          return null;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (!isRefused.test(node, request) || !isSealed(node)) {
+        return request;
+      }
+      reply.tell(new PeerMessage.Refused(request.id(), PeerMessage.Reason.DISK, "sealed"));
+      return null;
+    });
   }
 
   private static boolean isSealed(SimulatedNode node) {

@@ -25,27 +25,25 @@ final class FeedBugs {
   }
 
   static BugHooks swappedFeedPositions() {
-    return BugHooks.asked(
-        (node, request, reply) ->
-            request instanceof RangeMessage.Compare compare
-                ? new RangeMessage.Compare(
-                    compare.id(),
-                    compare.range(),
-                    compare.mine(),
-                    compare.root(),
-                    new FeedPosition(compare.at().start(), compare.had().number()),
-                    new FeedPosition(compare.had().start(), compare.at().number()))
-                : request);
+    return BugHooks.asked((node, request, reply) ->
+        request instanceof RangeMessage.Compare compare
+            ? new RangeMessage.Compare(
+                compare.id(),
+                compare.range(),
+                compare.mine(),
+                compare.root(),
+                new FeedPosition(compare.at().start(), compare.had().number()),
+                new FeedPosition(compare.had().start(), compare.at().number()))
+            : request);
   }
 
   static BugHooks emptyFeedWhileCatchingUp() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            request instanceof RangeMessage.FetchChanges fetch
-                    && reply instanceof PeerMessage.Refused refused
-                    && refused.reason() == Reason.NOT_CAUGHT_UP
-                ? new RangeMessage.Changes(fetch.id(), List.of(), fetch.after(), false)
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        request instanceof RangeMessage.FetchChanges fetch
+                && reply instanceof PeerMessage.Refused refused
+                && refused.reason() == Reason.NOT_CAUGHT_UP
+            ? new RangeMessage.Changes(fetch.id(), List.of(), fetch.after(), false)
+            : reply);
   }
 
   static BugHooks laggingCursorMoves() {
@@ -53,22 +51,20 @@ final class FeedBugs {
   }
 
   static BugHooks expiredCursorAccepted() {
-    return BugHooks.asked(
-        (node, request, reply) ->
-            after(
-                request,
-                at -> new FeedPosition(at.start(), at.number(), Long.MAX_VALUE, at.provisional())));
+    return BugHooks.asked((node, request, reply) ->
+        after(
+            request,
+            at -> new FeedPosition(at.start(), at.number(), Long.MAX_VALUE, at.provisional())));
   }
 
   static BugHooks signalsOfFirstOwnerOnly() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof FeedMessage.WatchResponse noticed
-                    && noticed.changes().length > 0
-                    && !isFirstOwner(node, (int) noticed.changes()[0])
-                ? new FeedMessage.WatchResponse(
-                    noticed.id(), noticed.number(), noticed.lost(), new long[0])
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof FeedMessage.WatchResponse noticed
+                && noticed.changes().length > 0
+                && !isFirstOwner(node, (int) noticed.changes()[0])
+            ? new FeedMessage.WatchResponse(
+                noticed.id(), noticed.number(), noticed.lost(), new long[0])
+            : reply);
   }
 
   private static boolean isFirstOwner(SimulatedNode node, int range) {

@@ -56,16 +56,15 @@ final class OwnerBugs {
   }
 
   static BugHooks newOwnerVerifiesNobody() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof RangeMessage.Confirmed said
-                ? new RangeMessage.Confirmed(
-                    said.id(),
-                    ofCaughtUp(node, said.confirmed()),
-                    ofCaughtUp(node, said.denied()),
-                    ofCaughtUp(node, said.rolledBack()),
-                    said.raftRanges())
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof RangeMessage.Confirmed said
+            ? new RangeMessage.Confirmed(
+                said.id(),
+                ofCaughtUp(node, said.confirmed()),
+                ofCaughtUp(node, said.denied()),
+                ofCaughtUp(node, said.rolledBack()),
+                said.raftRanges())
+            : reply);
   }
 
   static BugHooks forcedOwnerTrusted() {
@@ -87,37 +86,33 @@ final class OwnerBugs {
   }
 
   static BugHooks formerOwnerHidesReplica() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            request instanceof RangeMessage.Compare compare
-                    && !node.process().state().replicaSetOf(compare.range()).isOwner(node.id)
-                ? new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_OWNER, "by mistake")
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        request instanceof RangeMessage.Compare compare
+                && !node.process().state().replicaSetOf(compare.range()).isOwner(node.id)
+            ? new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_OWNER, "by mistake")
+            : reply);
   }
 
   static BugHooks stepWithoutComparison() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof OwnerMessage.OwnerState state
-                ? new OwnerMessage.OwnerState(
-                    state.id(),
-                    state.replicaSet(),
-                    state.sealed(),
-                    state.caughtUp(),
-                    state.keys(),
-                    state.bytes(),
-                    state.replicaSet().owners(),
-                    state.hasRaftLog())
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof OwnerMessage.OwnerState state
+            ? new OwnerMessage.OwnerState(
+                state.id(),
+                state.replicaSet(),
+                state.sealed(),
+                state.caughtUp(),
+                state.keys(),
+                state.bytes(),
+                state.replicaSet().owners(),
+                state.hasRaftLog())
+            : reply);
   }
 
   static BugHooks learnerNotAwaited() {
-    return BugHooks.asked(
-        (node, request, reply) ->
-            request instanceof OwnerMessage.Fill fill
-                ? new OwnerMessage.Fill(
-                    fill.id(), fill.replicaSet(), fill.giver(), fill.bytes(), false)
-                : request);
+    return BugHooks.asked((node, request, reply) ->
+        request instanceof OwnerMessage.Fill fill
+            ? new OwnerMessage.Fill(fill.id(), fill.replicaSet(), fill.giver(), fill.bytes(), false)
+            : request);
   }
 
   /** Ends each exchange with a former owner at once, which has the effect of never starting it. */
@@ -142,22 +137,18 @@ final class OwnerBugs {
   }
 
   static BugHooks sealedReplicaRead() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (request instanceof EventualMessage.Fetch fetch
-              && fetch.epoch() != EventualMessage.ReplicaRequest.ANY_EPOCH
-              && isOf(
-                  node,
-                  fetch,
-                  replica -> replica.sealed() && fetch.epoch() == replica.replicaSet().epoch())) {
-            return new EventualMessage.Fetch(
-                fetch.id(),
-                fetch.key(),
-                fetch.maxBytes(),
-                EventualMessage.ReplicaRequest.ANY_EPOCH);
-          }
-          return request;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (request instanceof EventualMessage.Fetch fetch
+          && fetch.epoch() != EventualMessage.ReplicaRequest.ANY_EPOCH
+          && isOf(
+              node,
+              fetch,
+              replica -> replica.sealed() && fetch.epoch() == replica.replicaSet().epoch())) {
+        return new EventualMessage.Fetch(
+            fetch.id(), fetch.key(), fetch.maxBytes(), EventualMessage.ReplicaRequest.ANY_EPOCH);
+      }
+      return request;
+    });
   }
 
   static BugHooks oldEpochWrite() {
@@ -165,11 +156,10 @@ final class OwnerBugs {
   }
 
   static BugHooks acceptedSetHidden() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof OwnerMessage.Voted voted && voted.reply() instanceof Acceptor.Promised
-                ? new OwnerMessage.Voted(voted.id(), new Acceptor.Promised(null))
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof OwnerMessage.Voted voted && voted.reply() instanceof Acceptor.Promised
+            ? new OwnerMessage.Voted(voted.id(), new Acceptor.Promised(null))
+            : reply);
   }
 
   static BugHooks voteLostInRestart() {
@@ -197,10 +187,9 @@ final class OwnerBugs {
               if (statistics.of(range).filter(where).isPresent()) {
                 replicas
                     .of(range)
-                    .ifPresent(
-                        replica ->
-                            replicas.send(
-                                range, new ApplyVerdict(Verdict.CAUGHT_UP, replica.incarnation())));
+                    .ifPresent(replica ->
+                        replicas.send(
+                            range, new ApplyVerdict(Verdict.CAUGHT_UP, replica.incarnation())));
               }
             },
             "of");
@@ -209,12 +198,8 @@ final class OwnerBugs {
   private static int[] ofCaughtUp(SimulatedNode node, int[] ranges) {
     ReplicaStatistics statistics = node.process().state().statistics();
     return IntStream.of(ranges)
-        .filter(
-            range ->
-                statistics
-                    .of(range)
-                    .filter(c -> c.recovery() != RecoveryState.CATCHING_UP)
-                    .isPresent())
+        .filter(range ->
+            statistics.of(range).filter(c -> c.recovery() != RecoveryState.CATCHING_UP).isPresent())
         .toArray();
   }
 

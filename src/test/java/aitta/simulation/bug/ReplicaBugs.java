@@ -57,18 +57,17 @@ final class ReplicaBugs {
   }
 
   static BugHooks rollbackUnnoticed() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            request instanceof RangeMessage.Confirm confirm
-                ? new RangeMessage.Confirmed(
-                    confirm.id(),
-                    confirm.incarnations().stream()
-                        .mapToInt(RangeMessage.RangeIncarnation::range)
-                        .toArray(),
-                    new int[0],
-                    new int[0],
-                    new int[0])
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        request instanceof RangeMessage.Confirm confirm
+            ? new RangeMessage.Confirmed(
+                confirm.id(),
+                confirm.incarnations().stream()
+                    .mapToInt(RangeMessage.RangeIncarnation::range)
+                    .toArray(),
+                new int[0],
+                new int[0],
+                new int[0])
+            : reply);
   }
 
   static BugHooks unverifiedEventsClaimed() {
@@ -81,37 +80,34 @@ final class ReplicaBugs {
   }
 
   static BugHooks catchingUpRead() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) -> {
-          if (reply instanceof EventualMessage.DataReply full) {
-            return new EventualMessage.DataReply(full.id(), full.siblings(), true);
-          }
-          return reply instanceof EventualMessage.DigestReply known
-              ? new EventualMessage.DigestReply(known.id(), known.digest(), true)
-              : reply;
-        });
+    return BugHooks.rewritingResponses((node, request, reply) -> {
+      if (reply instanceof EventualMessage.DataReply full) {
+        return new EventualMessage.DataReply(full.id(), full.siblings(), true);
+      }
+      return reply instanceof EventualMessage.DigestReply known
+          ? new EventualMessage.DigestReply(known.id(), known.digest(), true)
+          : reply;
+    });
   }
 
   static BugHooks catchingUpContext() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof EventualMessage.ContextReply known
-                ? new EventualMessage.ContextReply(known.id(), known.context(), true)
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof EventualMessage.ContextReply known
+            ? new EventualMessage.ContextReply(known.id(), known.context(), true)
+            : reply);
   }
 
   static BugHooks catchingUpTimestamp() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof EventualMessage.Stored stored
-                ? new EventualMessage.Stored(
-                    stored.id(),
-                    stored.newestTimestamp(),
-                    true,
-                    stored.concurrent(),
-                    stored.incarnation(),
-                    stored.seqNr())
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof EventualMessage.Stored stored
+            ? new EventualMessage.Stored(
+                stored.id(),
+                stored.newestTimestamp(),
+                true,
+                stored.concurrent(),
+                stored.incarnation(),
+                stored.seqNr())
+            : reply);
   }
 
   static BugHooks caughtUpTooEarly() {
@@ -125,25 +121,23 @@ final class ReplicaBugs {
                 (method, arguments) ->
                     replicas
                         .of((int) arguments[0])
-                        .ifPresent(
-                            replica ->
-                                replicas.send(
-                                    (int) arguments[0],
-                                    new ApplyVerdict(Verdict.CAUGHT_UP, replica.incarnation()))),
+                        .ifPresent(replica ->
+                            replicas.send(
+                                (int) arguments[0],
+                                new ApplyVerdict(Verdict.CAUGHT_UP, replica.incarnation()))),
                 "of");
       }
     };
   }
 
   static BugHooks exchangeStoresNothing() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (request instanceof RangeMessage.StoreSiblings) {
-            reply.tell(new EventualMessage.Stored(request.id(), 0, true, false, 0, 0));
-            return null;
-          }
-          return request;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (request instanceof RangeMessage.StoreSiblings) {
+        reply.tell(new EventualMessage.Stored(request.id(), 0, true, false, 0, 0));
+        return null;
+      }
+      return request;
+    });
   }
 
   /** Returns hooks under which a replica can write the given row but never finds it again. */

@@ -35,26 +35,24 @@ final class SiblingsBugs {
   }
 
   static BugHooks expiryDropped() {
-    return changing(
-        siblings ->
-            new Siblings(
-                siblings.context(),
-                siblings.versions().stream().map(SiblingsBugs::withoutExpiry).toList(),
-                siblings.newest()));
+    return changing(siblings ->
+        new Siblings(
+            siblings.context(),
+            siblings.versions().stream().map(SiblingsBugs::withoutExpiry).toList(),
+            siblings.newest()));
   }
 
   static BugHooks cartSiblingHidden() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof EventualMessage.DataReply data && data.siblings().versions().size() > 1
-                ? new EventualMessage.DataReply(
-                    data.id(),
-                    new Siblings(
-                        data.siblings().context(),
-                        data.siblings().versions().subList(0, 1),
-                        data.siblings().newest()),
-                    data.caughtUp())
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof EventualMessage.DataReply data && data.siblings().versions().size() > 1
+            ? new EventualMessage.DataReply(
+                data.id(),
+                new Siblings(
+                    data.siblings().context(),
+                    data.siblings().versions().subList(0, 1),
+                    data.siblings().newest()),
+                data.caughtUp())
+            : reply);
   }
 
   static BugHooks truncatedContext() {
@@ -63,70 +61,65 @@ final class SiblingsBugs {
   }
 
   static BugHooks siblingSentAlone() {
-    return changing(
-        siblings -> {
-          int last = siblings.versions().size() - 1;
-          return last < 1
-              ? siblings
-              : new Siblings(
-                  Context.EMPTY.advancedTo(siblings.versions().get(last).dot()),
-                  siblings.versions().subList(last, last + 1),
-                  siblings.newest());
-        });
+    return changing(siblings -> {
+      int last = siblings.versions().size() - 1;
+      return last < 1
+          ? siblings
+          : new Siblings(
+              Context.EMPTY.advancedTo(siblings.versions().get(last).dot()),
+              siblings.versions().subList(last, last + 1),
+              siblings.newest());
+    });
   }
 
   static BugHooks newerTimestampIgnored() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof EventualMessage.Stored stored
-                ? new EventualMessage.Stored(
-                    stored.id(),
-                    0,
-                    stored.caughtUp(),
-                    stored.concurrent(),
-                    stored.incarnation(),
-                    stored.seqNr())
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof EventualMessage.Stored stored
+            ? new EventualMessage.Stored(
+                stored.id(),
+                0,
+                stored.caughtUp(),
+                stored.concurrent(),
+                stored.incarnation(),
+                stored.seqNr())
+            : reply);
   }
 
   static BugHooks readWithoutContext() {
-    return BugHooks.rewritingResponses(
-        (node, request, reply) ->
-            reply instanceof EventualMessage.DataReply full
-                ? new EventualMessage.DataReply(
-                    full.id(),
-                    new Siblings(
-                        ofVersions(full.siblings()),
-                        full.siblings().versions(),
-                        full.siblings().newest()),
-                    full.caughtUp())
-                : reply);
+    return BugHooks.rewritingResponses((node, request, reply) ->
+        reply instanceof EventualMessage.DataReply full
+            ? new EventualMessage.DataReply(
+                full.id(),
+                new Siblings(
+                    ofVersions(full.siblings()),
+                    full.siblings().versions(),
+                    full.siblings().newest()),
+                full.caughtUp())
+            : reply);
   }
 
   static BugHooks mergeKeepsOneSibling() {
-    return changing(
-        siblings ->
-            siblings.versions().size() < 2
-                ? siblings
-                : new Siblings(
-                    siblings.context(), siblings.versions().subList(0, 1), siblings.newest()));
+    return changing(siblings ->
+        siblings.versions().size() < 2
+            ? siblings
+            : new Siblings(
+                siblings.context(), siblings.versions().subList(0, 1), siblings.newest()));
   }
 
   static BugHooks storeWithoutMerge() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (!(request instanceof EventualMessage.Store store)) {
-            return request;
-          }
-          Siblings held = node.process().state().held(store.key());
-          Siblings incoming = store.siblings();
-          return new EventualMessage.Store(
-              store.id(),
-              store.key(),
-              new Siblings(
-                  incoming.context().join(held.context()), incoming.versions(), incoming.newest()),
-              store.epoch());
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (!(request instanceof EventualMessage.Store store)) {
+        return request;
+      }
+      Siblings held = node.process().state().held(store.key());
+      Siblings incoming = store.siblings();
+      return new EventualMessage.Store(
+          store.id(),
+          store.key(),
+          new Siblings(
+              incoming.context().join(held.context()), incoming.versions(), incoming.newest()),
+          store.epoch());
+    });
   }
 
   static BugHooks overwriteWithoutContext() {
@@ -148,20 +141,19 @@ final class SiblingsBugs {
   }
 
   static BugHooks repairWithoutVersions() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          boolean repair =
-              request instanceof EventualMessage.Store store
-                  && store.id() == 0
-                  && store.epoch() == EventualMessage.ReplicaRequest.ANY_EPOCH;
-          if (!repair) {
-            return request;
-          }
-          EventualMessage.Store store = (EventualMessage.Store) request;
-          Siblings bare =
-              new Siblings(store.siblings().context(), List.of(), store.siblings().newest());
-          return new EventualMessage.Store(0, store.key(), bare);
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      boolean repair =
+          request instanceof EventualMessage.Store store
+              && store.id() == 0
+              && store.epoch() == EventualMessage.ReplicaRequest.ANY_EPOCH;
+      if (!repair) {
+        return request;
+      }
+      EventualMessage.Store store = (EventualMessage.Store) request;
+      Siblings bare =
+          new Siblings(store.siblings().context(), List.of(), store.siblings().newest());
+      return new EventualMessage.Store(0, store.key(), bare);
+    });
   }
 
   private static RangeReplica.AssignVersion withoutContext(RangeReplica.AssignVersion request) {
@@ -187,17 +179,16 @@ final class SiblingsBugs {
 
   /** Returns hooks that apply {@code change} to the siblings in every incoming replica write. */
   private static BugHooks changing(UnaryOperator<Siblings> change) {
-    return BugHooks.asked(
-        (node, request, reply) ->
-            request instanceof EventualMessage.Store store
-                ? new EventualMessage.Store(
-                    store.id(),
-                    store.key(),
-                    change.apply(store.siblings()),
-                    store.incarnation(),
-                    store.seqNr(),
-                    store.epoch())
-                : request);
+    return BugHooks.asked((node, request, reply) ->
+        request instanceof EventualMessage.Store store
+            ? new EventualMessage.Store(
+                store.id(),
+                store.key(),
+                change.apply(store.siblings()),
+                store.incarnation(),
+                store.seqNr(),
+                store.epoch())
+            : request);
   }
 
   private static Version withoutExpiry(Version version) {

@@ -48,29 +48,26 @@ final class StrongBugs {
   }
 
   static BugHooks unconfirmedRead() {
-    return forging(
-        body ->
-            body instanceof Message.Confirm confirm ? new Message.Confirmed(confirm.read()) : null);
+    return forging(body ->
+        body instanceof Message.Confirm confirm ? new Message.Confirmed(confirm.read()) : null);
   }
 
   static BugHooks responseBeforeCommit() {
-    return forging(
-        body ->
-            body instanceof Message.Append append && !append.entries().isEmpty()
-                ? new Message.Appended(last(append))
-                : null);
+    return forging(body ->
+        body instanceof Message.Append append && !append.entries().isEmpty()
+            ? new Message.Appended(last(append))
+            : null);
   }
 
   static BugHooks applyBeforeCommit() {
-    return BugHooks.asked(
-        (node, request, reply) ->
-            request instanceof StrongMessage.RaftPayload ofLog
-                    && RaftMessages.of(ofLog).body() instanceof Message.Append append
-                ? RaftMessages.with(
-                    ofLog,
-                    new Message.Append(
-                        append.before(), append.entries(), last(append), append.minMatchIndex()))
-                : request);
+    return BugHooks.asked((node, request, reply) ->
+        request instanceof StrongMessage.RaftPayload ofLog
+                && RaftMessages.of(ofLog).body() instanceof Message.Append append
+            ? RaftMessages.with(
+                ofLog,
+                new Message.Append(
+                    append.before(), append.entries(), last(append), append.minMatchIndex()))
+            : request);
   }
 
   static BugHooks writeRetried() {
@@ -85,13 +82,12 @@ final class StrongBugs {
   }
 
   static BugHooks duplicateNotDetected() {
-    return BugHooks.asked(
-        (node, request, reply) ->
-            request instanceof StrongMessage.ForwardToLeader ask
-                    && ask.request() instanceof Request.RunCommands run
-                ? new StrongMessage.ForwardToLeader(
-                    ask.id(), ask.range(), run.at(null), null, Tenant.SYSTEM)
-                : request);
+    return BugHooks.asked((node, request, reply) ->
+        request instanceof StrongMessage.ForwardToLeader ask
+                && ask.request() instanceof Request.RunCommands run
+            ? new StrongMessage.ForwardToLeader(
+                ask.id(), ask.range(), run.at(null), null, Tenant.SYSTEM)
+            : request);
   }
 
   static BugHooks leaderIgnoresDeadline() {

@@ -72,13 +72,12 @@ final class TombstoneBugs {
   }
 
   static BugHooks collectedByAge() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (request instanceof EventualMessage.Store store && !store.siblings().isEmpty()) {
-            collect(node, store.key());
-          }
-          return request;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (request instanceof EventualMessage.Store store && !store.siblings().isEmpty()) {
+        collect(node, store.key());
+      }
+      return request;
+    });
   }
 
   static BugHooks valueDiscardedEarly() {
@@ -101,14 +100,13 @@ final class TombstoneBugs {
   }
 
   static BugHooks collectionIgnoresHints() {
-    return BugHooks.asked(
-        (node, request, reply) -> {
-          if (request instanceof RangeMessage.FindHints about) {
-            reply.tell(new RangeMessage.HeldHints(about.id(), new int[0]));
-            return null;
-          }
-          return request;
-        });
+    return BugHooks.asked((node, request, reply) -> {
+      if (request instanceof RangeMessage.FindHints about) {
+        reply.tell(new RangeMessage.HeldHints(about.id(), new int[0]));
+        return null;
+      }
+      return request;
+    });
   }
 
   private static ReplicaStatus marked(ReplicaStatus status, long collections) {

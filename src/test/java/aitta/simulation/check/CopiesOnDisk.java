@@ -73,11 +73,10 @@ public final class CopiesOnDisk {
     Map<Boolean, List<SimulatedNode>> byCopy =
         cluster.nodes().stream()
             .collect(
-                Collectors.partitioningBy(
-                    node ->
-                        !node.isAbsent()
-                            && !cluster.lostDisks().contains(node.disk())
-                            && node.disk().holds(key, done.dot(), !write.strict())));
+                Collectors.partitioningBy(node ->
+                    !node.isAbsent()
+                        && !cluster.lostDisks().contains(node.disk())
+                        && node.disk().holds(key, done.dot(), !write.strict())));
     List<NodeId> holders = byCopy.get(true).stream().map(node -> node.id).toList();
     List<Exemption> reasons = new ArrayList<>(); // one for each copy that is allowed to be missing
     if (holders.size() < w) {

@@ -65,10 +65,9 @@ public final class ExpectedQuorums {
     long fewestLocal =
         cluster.decidedSets().all(key.range(SimulatedCluster.RANGES)).stream()
             .filter(replicaSet -> replicaSet.n() == n)
-            .flatMapToLong(
-                replicaSet ->
-                    plansSince(coordinator, sentNanos)
-                        .mapToLong(plan -> localOwners(coordinator, replicaSet, plan)))
+            .flatMapToLong(replicaSet ->
+                plansSince(coordinator, sentNanos)
+                    .mapToLong(plan -> localOwners(coordinator, replicaSet, plan)))
             .min()
             .orElseThrow();
     return (int) Math.min(n, Math.max(2, fewestLocal / 2 + 1));

@@ -35,12 +35,11 @@ public final class HintKeptCheck {
       }
     }
     Audit audit = cluster.audit();
-    missing.removeIf(
-        dot ->
-            audit.exempts(Exemption.COLLECTED_VERSION, cluster.ledger().isCollected(key, dot))
-                || audit.exempts(
-                    Exemption.LOST_COPY,
-                    cluster.lostDisks().anyMatch(disk -> hadReceived(disk, hint, dot))));
+    missing.removeIf(dot ->
+        audit.exempts(Exemption.COLLECTED_VERSION, cluster.ledger().isCollected(key, dot))
+            || audit.exempts(
+                Exemption.LOST_COPY,
+                cluster.lostDisks().anyMatch(disk -> hadReceived(disk, hint, dot))));
     audit.require(
         Check.HINT_KEPT,
         missing.isEmpty(),

@@ -23,14 +23,13 @@ public record RecordingAssigner(VersionAssigner real, SimulatedNode node, Simula
     return new VersionRequester(
         real.id(),
         real.deadlineNanos(),
-        DirectRef.of(
-            response -> {
-              if (response instanceof VersionRequester.Assigned assignment
-                  && assignment.outcome() instanceof AssignedVersion version) {
-                onAssigned.accept(version);
-              }
-              real.replyTo().tell(response);
-            }));
+        DirectRef.of(response -> {
+          if (response instanceof VersionRequester.Assigned assignment
+              && assignment.outcome() instanceof AssignedVersion version) {
+            onAssigned.accept(version);
+          }
+          real.replyTo().tell(response);
+        }));
   }
 
   @Override

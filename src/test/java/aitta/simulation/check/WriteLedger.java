@@ -198,13 +198,12 @@ public final class WriteLedger {
       long expires = write.content().expiresAtMillis();
       version.deadFromMillis = expires == 0 ? Long.MAX_VALUE : expires;
     }
-    account.assigned.forEach(
-        (dot, old) -> {
-          if (version.replaces.covers(dot)
-              && old.deadFromMillis <= HybridTime.millis(assigned.timestamp())) {
-            version.deadReplaced.add(dot);
-          }
-        });
+    account.assigned.forEach((dot, old) -> {
+      if (version.replaces.covers(dot)
+          && old.deadFromMillis <= HybridTime.millis(assigned.timestamp())) {
+        version.deadReplaced.add(dot);
+      }
+    });
     for (ClientMemory.Session session : account.sessions) {
       if (hasContext(write, session.seen())) {
         version.seen.addAll(session.shown());
@@ -483,10 +482,8 @@ public final class WriteLedger {
         wasMissing
             && (!isAtRest
                 || write.seen.stream()
-                    .anyMatch(
-                        dot ->
-                            assigned.get(dot).seen.contains(old)
-                                && lostDisks.copiesOf(key, dot) > 0)));
+                    .anyMatch(dot ->
+                        assigned.get(dot).seen.contains(old) && lostDisks.copiesOf(key, dot) > 0)));
   }
 
   /**

@@ -80,30 +80,29 @@ public final class Clients {
     cluster.log(() -> "client of " + node.id + ": " + what.get());
     RequestScope scope =
         request instanceof Request.Write write ? arrive(write, node) : RequestScope.NONE;
-    node.run(
-        () ->
-            open.process()
-                .submit(
-                    request,
-                    scope,
-                    outcome -> {
-                      if (givenUp.remove(open)) {
-                        return;
-                      }
-                      cluster
-                          .audit()
-                          .require(
-                              Check.ONE_RESPONSE,
-                              waiting.remove(open),
-                              () -> what.get() + " got two responses");
-                      cluster.log(() -> "  " + what.get() + ": " + describe(outcome));
-                      requireQuorum(open, request, outcome);
-                      availabilityCheck.accept(outcome);
-                      if (action.kind().isRequired()) {
-                        requireServed(open, outcome);
-                      }
-                      then.accept(outcome);
-                    }));
+    node.run(() ->
+        open.process()
+            .submit(
+                request,
+                scope,
+                outcome -> {
+                  if (givenUp.remove(open)) {
+                    return;
+                  }
+                  cluster
+                      .audit()
+                      .require(
+                          Check.ONE_RESPONSE,
+                          waiting.remove(open),
+                          () -> what.get() + " got two responses");
+                  cluster.log(() -> "  " + what.get() + ": " + describe(outcome));
+                  requireQuorum(open, request, outcome);
+                  availabilityCheck.accept(outcome);
+                  if (action.kind().isRequired()) {
+                    requireServed(open, outcome);
+                  }
+                  then.accept(outcome);
+                }));
     return open;
   }
 
@@ -377,14 +376,13 @@ public final class Clients {
    */
   public void requireLeaders(List<SimulatedNode> nodes) {
     askLeaders(nodes)
-        .forEach(
-            (asked, outcome) ->
-                cluster
-                    .audit()
-                    .require(
-                        Check.LEADER_AT_REST,
-                        outcome instanceof Outcome.ReadDone,
-                        () -> "a strong read " + asked + " found no leader: " + outcome));
+        .forEach((asked, outcome) ->
+            cluster
+                .audit()
+                .require(
+                    Check.LEADER_AT_REST,
+                    outcome instanceof Outcome.ReadDone,
+                    () -> "a strong read " + asked + " found no leader: " + outcome));
   }
 
   /**

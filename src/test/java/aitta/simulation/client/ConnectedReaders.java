@@ -206,14 +206,13 @@ public final class ConnectedReaders {
               Duration.ofHours(1),
               Duration.ofSeconds(2));
       CompletableFuture<FeedOutcome> opened = new CompletableFuture<>();
-      opened.thenAccept(
-          outcome -> {
-            if (process == asked) {
-              opened(outcome);
-            } else if (outcome instanceof FeedOutcome.Opened late) {
-              late.feed().close();
-            }
-          });
+      opened.thenAccept(outcome -> {
+        if (process == asked) {
+          opened(outcome);
+        } else if (outcome instanceof FeedOutcome.Opened late) {
+          late.feed().close();
+        }
+      });
       asked.feeds().tell(new Feeds.Open(request, Tenant.SYSTEM, DirectRef.of(opened::complete)));
     }
 
@@ -233,23 +232,22 @@ public final class ConnectedReaders {
 
     private void read(Feed from) {
       from.next()
-          .whenComplete(
-              (news, failure) -> {
-                if (feed != from) {
-                  return;
-                } else if (failure != null) {
-                  disconnect();
-                  return;
-                }
-                for (Feed.Line line : news.lines()) {
-                  if (line instanceof Feed.Checkpoint mark) {
-                    cursors.add(new Cursor(mark.cursor().positions().get(0), new TreeMap<>(known)));
-                  } else {
-                    apply(((Feed.Change) line).changed(), known);
-                  }
-                }
-                read(from);
-              });
+          .whenComplete((news, failure) -> {
+            if (feed != from) {
+              return;
+            } else if (failure != null) {
+              disconnect();
+              return;
+            }
+            for (Feed.Line line : news.lines()) {
+              if (line instanceof Feed.Checkpoint mark) {
+                cursors.add(new Cursor(mark.cursor().positions().get(0), new TreeMap<>(known)));
+              } else {
+                apply(((Feed.Change) line).changed(), known);
+              }
+            }
+            read(from);
+          });
     }
   }
 }

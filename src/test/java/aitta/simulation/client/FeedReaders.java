@@ -302,19 +302,17 @@ public final class FeedReaders {
     return Stream.concat(known.keySet().stream(), all.keySet().stream())
         .distinct()
         .filter(key -> !Objects.equals(known.get(key), all.get(key)))
-        .allMatch(
-            key -> {
-              // A feed client does not keep the tombstones that it has received, so take them from
-              // the ledger.
-              Stream<Dot> delivered =
-                  Stream.concat(
-                      known.getOrDefault(key, List.of()).stream(),
-                      cluster.ledger().tombstones(key).stream());
-              return cluster
-                  .audit()
-                  .exempts(
-                      Exemption.FEED_OF_LOST_VERSION, delivered.anyMatch(dot -> isLost(key, dot)));
-            });
+        .allMatch(key -> {
+          // A feed client does not keep the tombstones that it has received, so take them from
+          // the ledger.
+          Stream<Dot> delivered =
+              Stream.concat(
+                  known.getOrDefault(key, List.of()).stream(),
+                  cluster.ledger().tombstones(key).stream());
+          return cluster
+              .audit()
+              .exempts(Exemption.FEED_OF_LOST_VERSION, delivered.anyMatch(dot -> isLost(key, dot)));
+        });
   }
 
   private boolean isLost(Key key, Dot dot) {
@@ -382,15 +380,13 @@ public final class FeedReaders {
     long now = latestMillis(reader);
     copy.cursor
         .known()
-        .forEach(
-            (key, entry) -> {
-              boolean isLive =
-                  reader.isStrong
-                      || entry.versions().stream().anyMatch(version -> version.isLive(now));
-              if (isLive) {
-                known.put(key, entry.versions().stream().map(version -> version.dot()).toList());
-              }
-            });
+        .forEach((key, entry) -> {
+          boolean isLive =
+              reader.isStrong || entry.versions().stream().anyMatch(version -> version.isLive(now));
+          if (isLive) {
+            known.put(key, entry.versions().stream().map(version -> version.dot()).toList());
+          }
+        });
     return known;
   }
 

@@ -151,11 +151,10 @@ public final class JobClients {
     long max = millis == 0 ? Request.Waiter.FOR_EVER : millis;
     Request.Waiter waiter = new Request.Waiter(worker.id, ++worker.popNumber, max);
     cluster.log(() -> worker + " waits" + (millis == 0 ? "" : " for " + millis + " ms"));
-    worker.node.run(
-        () ->
-            worker.process.await(
-                commands(waiter, List.of(List.of("BLPOP", name(), "" + millis / 1e3))),
-                outcome -> taken(worker, PopId.of(waiter), outcome)));
+    worker.node.run(() ->
+        worker.process.await(
+            commands(waiter, List.of(List.of("BLPOP", name(), "" + millis / 1e3))),
+            outcome -> taken(worker, PopId.of(waiter), outcome)));
   }
 
   private void taken(Worker worker, PopId pop, Outcome outcome) {
@@ -195,9 +194,8 @@ public final class JobClients {
   private Request.RunCommands commands(Request.Waiter waiter, List<List<String>> pipeline) {
     List<List<byte[]>> all =
         pipeline.stream()
-            .map(
-                words ->
-                    words.stream().map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList())
+            .map(words ->
+                words.stream().map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList())
             .toList();
     byte[] commands = CommandRequests.of(false, all).encode();
     return new Request.RunCommands(list, commands, false, TIMEOUT, waiter);

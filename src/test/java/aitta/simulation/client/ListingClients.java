@@ -77,46 +77,39 @@ final class ListingClients {
     DeletionJob job =
         new DeletionJob(node.id + "." + began, bucket, "", bucket + '\1', node.clock.millis());
     ActorRef<DeletionDispatcher.StartResponse> replyTo =
-        DirectRef.of(
-            response -> {
-              if (response
-                  // A deletion is refused if too many are already running.
-                  instanceof DeletionDispatcher.Started) {
-                awaitEnd(node, process, job.id(), () -> checkDeleted(node, bucket, began));
-              }
-            });
+        DirectRef.of(response -> {
+          if (response
+              // A deletion is refused if too many are already running.
+              instanceof DeletionDispatcher.Started) {
+            awaitEnd(node, process, job.id(), () -> checkDeleted(node, bucket, began));
+          }
+        });
     long deadlineNanos = node.clock.nanos() + TIMEOUT.toNanos();
-    node.run(
-        () ->
-            process
-                .listings()
-                .deletions()
-                .tell(new DeletionDispatcher.Start(job, Tenant.SYSTEM, deadlineNanos, replyTo)));
+    node.run(() ->
+        process
+            .listings()
+            .deletions()
+            .tell(new DeletionDispatcher.Start(job, Tenant.SYSTEM, deadlineNanos, replyTo)));
   }
 
   private void awaitEnd(SimulatedNode node, SimulatedProcess process, String id, Runnable ifDone) {
     ActorRef<Optional<DeletionDispatcher.Found>> replyTo =
-        DirectRef.of(
-            found -> {
-              DeletionReport.State state = found.orElseThrow().report().state();
-              if (state == DeletionReport.State.RUNNING) {
-                awaitEnd(node, process, id, ifDone);
-              } else if (state == DeletionReport.State.DONE) {
-                ifDone.run();
-              }
-            });
+        DirectRef.of(found -> {
+          DeletionReport.State state = found.orElseThrow().report().state();
+          if (state == DeletionReport.State.RUNNING) {
+            awaitEnd(node, process, id, ifDone);
+          } else if (state == DeletionReport.State.DONE) {
+            ifDone.run();
+          }
+        });
     cluster
         .timeline()
         .after(
             POLL_NANOS,
             () -> {
               if (node.process() == process) {
-                node.run(
-                    () ->
-                        process
-                            .listings()
-                            .deletions()
-                            .tell(new DeletionDispatcher.Find(id, replyTo)));
+                node.run(() ->
+                    process.listings().deletions().tell(new DeletionDispatcher.Find(id, replyTo)));
               }
             });
   }
@@ -175,9 +168,8 @@ final class ListingClients {
         if (key.bucket().equals(bucket) && cluster.ledger().mustBeListed(key, before)) {
           boolean isPartitioned =
               cluster.ownersOf(key).stream()
-                  .anyMatch(
-                      owner ->
-                          !cluster.isReachable(node, owner) || !node.believesReachable(owner.id));
+                  .anyMatch(owner ->
+                      !cluster.isReachable(node, owner) || !node.believesReachable(owner.id));
           cluster
               .audit()
               .require(

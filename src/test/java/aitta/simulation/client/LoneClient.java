@@ -107,13 +107,12 @@ public final class LoneClient {
   }
 
   private void continueAfter(CompletableFuture<?> request) {
-    request.whenComplete(
-        (any, failure) -> {
-          if (failure != null) {
-            cluster.audit().fail(Check.SINGLE_COPY, "the client has failed: " + failure);
-          }
-          next();
-        });
+    request.whenComplete((any, failure) -> {
+      if (failure != null) {
+        cluster.audit().fail(Check.SINGLE_COPY, "the client has failed: " + failure);
+      }
+      next();
+    });
   }
 
   /**
@@ -124,13 +123,12 @@ public final class LoneClient {
   private CompletableFuture<?> replaceAtExpiry(SplittableRandom random) {
     chooseNode(random);
     return write(random.nextInt(4) == 0, 0, Request.Supersedes.AllKnown.INSTANCE)
-        .thenCompose(
-            done -> {
-              if (random.nextInt(4) > 0) {
-                stale.comeBack();
-              }
-              return request(random);
-            })
+        .thenCompose(done -> {
+          if (random.nextInt(4) > 0) {
+            stale.comeBack();
+          }
+          return request(random);
+        })
         .thenCompose(done -> read());
   }
 
@@ -226,11 +224,10 @@ public final class LoneClient {
             + (latest ? ", latest" : "")
             + (write.replacesAll() ? "" : ", with a context");
     return submit(write, description, Outcome.WriteDone.class)
-        .thenRun(
-            () -> {
-              value = text;
-              expiry = until;
-            });
+        .thenRun(() -> {
+          value = text;
+          expiry = until;
+        });
   }
 
   /** Reads the key, checks the value, and returns the context. */
@@ -239,24 +236,23 @@ public final class LoneClient {
             new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TIMEOUT),
             "read",
             Outcome.ReadDone.class)
-        .thenCompose(
-            done -> {
-              if (mayHaveExpired(now())) {
-                return new CompletableFuture<>();
-              }
-              ClientView view = ClientView.of(done.siblings(), latest, node.clock.millis());
-              String shown =
-                  view instanceof ClientView.One one
-                      ? new String(one.version().value(), StandardCharsets.US_ASCII)
-                      : view == ClientView.Nothing.INSTANCE ? null : view.toString();
-              cluster
-                  .audit()
-                  .require(
-                      Check.SINGLE_COPY,
-                      Objects.equals(shown, value),
-                      () -> "a read of " + KEY + " shows " + shown + " instead of " + value);
-              return CompletableFuture.completedFuture(cluster.contextOfRead(done.siblings()));
-            });
+        .thenCompose(done -> {
+          if (mayHaveExpired(now())) {
+            return new CompletableFuture<>();
+          }
+          ClientView view = ClientView.of(done.siblings(), latest, node.clock.millis());
+          String shown =
+              view instanceof ClientView.One one
+                  ? new String(one.version().value(), StandardCharsets.US_ASCII)
+                  : view == ClientView.Nothing.INSTANCE ? null : view.toString();
+          cluster
+              .audit()
+              .require(
+                  Check.SINGLE_COPY,
+                  Objects.equals(shown, value),
+                  () -> "a read of " + KEY + " shows " + shown + " instead of " + value);
+          return CompletableFuture.completedFuture(cluster.contextOfRead(done.siblings()));
+        });
   }
 
   /**

@@ -320,14 +320,12 @@ public final class SimulatedBackup implements AutoCloseable {
     return !additional.isEmpty()
         && held.versions().stream().allMatch(one -> restored.context().covers(one.dot()))
         && additional.stream()
-            .allMatch(
-                dot ->
-                    saved.stream()
-                        .anyMatch(
-                            one ->
-                                one.key().equals(key)
-                                    && one.dot().equals(dot)
-                                    && !current.contains(one.disk())));
+            .allMatch(dot ->
+                saved.stream()
+                    .anyMatch(one ->
+                        one.key().equals(key)
+                            && one.dot().equals(dot)
+                            && !current.contains(one.disk())));
   }
 
   /**

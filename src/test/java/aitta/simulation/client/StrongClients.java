@@ -150,22 +150,21 @@ public final class StrongClients {
     waiting.put(request, process);
     Consumer<Outcome> availabilityCheck = cluster.availability().onRequest(node, sent);
     cluster.log(() -> "client of " + node.id + ": " + request);
-    node.run(
-        () -> {
-          history.begun(request, cluster.timeline().now());
-          process.submit(
-              sent,
-              outcome -> {
-                cluster
-                    .audit()
-                    .require(
-                        Check.ONE_RESPONSE,
-                        waiting.remove(request) != null,
-                        () -> "a request received two responses: " + request);
-                answered(node, request, known, outcome);
-                availabilityCheck.accept(outcome);
-              });
-        });
+    node.run(() -> {
+      history.begun(request, cluster.timeline().now());
+      process.submit(
+          sent,
+          outcome -> {
+            cluster
+                .audit()
+                .require(
+                    Check.ONE_RESPONSE,
+                    waiting.remove(request) != null,
+                    () -> "a request received two responses: " + request);
+            answered(node, request, known, outcome);
+            availabilityCheck.accept(outcome);
+          });
+    });
   }
 
   private Request requestOf(Kind kind, Key key, int number, Seen shown, Expiry end) {

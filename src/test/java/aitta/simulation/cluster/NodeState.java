@@ -123,14 +123,13 @@ public final class NodeState {
           .append(
               statistics()
                   .of(range)
-                  .map(
-                      replica ->
-                          " "
-                              + replica.recovery()
-                              + (replica.sealed() ? " sealed " : " ")
-                              + replica.status()
-                              + " of "
-                              + replica.replicaSet().owners())
+                  .map(replica ->
+                      " "
+                          + replica.recovery()
+                          + (replica.sealed() ? " sealed " : " ")
+                          + replica.status()
+                          + " of "
+                          + replica.replicaSet().owners())
                   .orElse(" starting"))
           .append(", heard ")
           .append(engines.get().local().router().peerPositions().of(range))

@@ -58,12 +58,11 @@ public final class RingRegister {
         .after(
             nanos,
             () ->
-                node.run(
-                    () -> {
-                      if (!closed) {
-                        what.run();
-                      }
-                    }));
+                node.run(() -> {
+                  if (!closed) {
+                    what.run();
+                  }
+                }));
   }
 
   /** Exchanges rings with all running nodes after a start. */

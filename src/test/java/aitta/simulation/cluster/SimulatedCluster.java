@@ -451,11 +451,10 @@ public final class SimulatedCluster {
   /** Whether every node is up and believes that it can reach all others. */
   public boolean isFullyConnected() {
     return nodes.stream()
-        .allMatch(
-            node ->
-                node.isUp()
-                    && !node.isFrozen()
-                    && nodes.stream().allMatch(other -> node.believesReachable(other.id)));
+        .allMatch(node ->
+            node.isUp()
+                && !node.isFrozen()
+                && nodes.stream().allMatch(other -> node.believesReachable(other.id)));
   }
 
   public SiblingLimits limits() {

@@ -27,15 +27,13 @@ record SimulatedFeeds(ActorRef<Feeds.Command> feeds, Watchers watchers) {
    * changes.
    */
   static Behavior<Watchers> ticking(Watchers watchers) {
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(watchers, LOOK);
-          return Behaviors.receiveMessage(
-              due -> {
-                due.expirePolls();
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(watchers, LOOK);
+      return Behaviors.receiveMessage(due -> {
+        due.expirePolls();
+        return Behaviors.same();
+      });
+    });
   }
 
   static Behavior<Feeds.Command> feedsOf(SimulatedNode node, SharedContext shared, Account memory) {

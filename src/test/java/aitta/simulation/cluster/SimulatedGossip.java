@@ -113,12 +113,11 @@ public final class SimulatedGossip implements Gossip {
   }
 
   private void execute(Runnable task) {
-    node.execute(
-        () -> {
-          if (!closed) {
-            task.run();
-          }
-        });
+    node.execute(() -> {
+      if (!closed) {
+        task.run();
+      }
+    });
   }
 
   /** Sends a message to whichever actor system listens at {@code at} when the message arrives. */
@@ -161,15 +160,14 @@ public final class SimulatedGossip implements Gossip {
   @Override
   public List<ObservedMember> members() {
     return members.values().stream()
-        .map(
-            member ->
-                new ObservedMember(
-                    member.roles(),
-                    member.at(),
-                    member.uid(),
-                    member.stage(),
-                    ageOf(member),
-                    isReachable(member)))
+        .map(member ->
+            new ObservedMember(
+                member.roles(),
+                member.at(),
+                member.uid(),
+                member.stage(),
+                ageOf(member),
+                isReachable(member)))
         .toList();
   }
 
@@ -230,9 +228,8 @@ public final class SimulatedGossip implements Gossip {
 
   @Override
   public void down(HostPort at) {
-    members.replaceAll(
-        (uid, member) ->
-            member.at().equals(at) ? member.in(MemberStage.DOWN, member.upAt()) : member);
+    members.replaceAll((uid, member) ->
+        member.at().equals(at) ? member.in(MemberStage.DOWN, member.upAt()) : member);
     gossip();
     announce();
   }

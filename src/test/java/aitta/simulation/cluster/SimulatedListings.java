@@ -136,11 +136,10 @@ public final class SimulatedListings {
   private List<Route> routes() {
     List<NodeId> self = List.of(node.id);
     return IntStream.range(0, SimulatedCluster.RANGES)
-        .mapToObj(
-            range ->
-                isUsed(range)
-                    ? routes.of(range)
-                    : new Route(range, self, 1, Set.copyOf(self), List.of(), Set.of()))
+        .mapToObj(range ->
+            isUsed(range)
+                ? routes.of(range)
+                : new Route(range, self, 1, Set.copyOf(self), List.of(), Set.of()))
         .toList();
   }
 
@@ -150,13 +149,12 @@ public final class SimulatedListings {
         .after(
             NodeReports.INTERVAL.toNanos(),
             () ->
-                node.run(
-                    () -> {
-                      if (node.isUp() && node.process().listings() == this) {
-                        report();
-                        reportLater();
-                      }
-                    }));
+                node.run(() -> {
+                  if (node.isUp() && node.process().listings() == this) {
+                    report();
+                    reportLater();
+                  }
+                }));
   }
 
   private void report() {

@@ -99,13 +99,12 @@ final class SimulatedPeerHandlers implements LocalHandlers {
           from,
           request,
           cluster.bug().deadline(request, deadlineNanos),
-          DirectRef.of(
-              answer -> {
-                if (!dead.getAsBoolean()) {
-                  cluster.onResponse(node, from, request, answer);
-                  replied.tell(cluster.bug().rewriteResponse(node, from, request, answer));
-                }
-              }));
+          DirectRef.of(answer -> {
+            if (!dead.getAsBoolean()) {
+              cluster.onResponse(node, from, request, answer);
+              replied.tell(cluster.bug().rewriteResponse(node, from, request, answer));
+            }
+          }));
     }
   }
 }

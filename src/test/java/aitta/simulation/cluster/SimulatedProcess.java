@@ -232,13 +232,12 @@ public final class SimulatedProcess {
             peers,
             control,
             other -> {
-              cluster.log(
-                  () ->
-                      node.id
-                          + " believes that "
-                          + other
-                          + " "
-                          + peers.phases().of(other).description());
+              cluster.log(() ->
+                  node.id
+                      + " believes that "
+                      + other
+                      + " "
+                      + peers.phases().of(other).description());
               parts.logs().wakeAll();
             });
     metadata.watch(exchange::viewChanged);
@@ -344,13 +343,12 @@ public final class SimulatedProcess {
         .after(
             SimulatedDecommission.LOOK_NANOS,
             () ->
-                node.run(
-                    () -> {
-                      if (!dead) {
-                        decommission.tick();
-                        look();
-                      }
-                    }));
+                node.run(() -> {
+                  if (!dead) {
+                    decommission.tick();
+                    look();
+                  }
+                }));
   }
 
   public long startedNanos() {
@@ -377,12 +375,11 @@ public final class SimulatedProcess {
 
   /** Delivers a message from the network on the node's simulated thread. */
   void received(Envelope envelope) {
-    node.run(
-        () -> {
-          if (!dead) {
-            receive(envelope);
-          }
-        });
+    node.run(() -> {
+      if (!dead) {
+        receive(envelope);
+      }
+    });
   }
 
   /** Submits a client request. {@code done} is not called if the process is killed first. */
@@ -408,13 +405,12 @@ public final class SimulatedProcess {
         .tell(
             request,
             RequestScope.NONE,
-            DirectRef.of(
-                outcome -> {
-                  awaiting--;
-                  if (!dead) {
-                    done.accept(outcome);
-                  }
-                }));
+            DirectRef.of(outcome -> {
+              awaiting--;
+              if (!dead) {
+                done.accept(outcome);
+              }
+            }));
   }
 
   /** Returns the number of clients with a blocking command in progress. */

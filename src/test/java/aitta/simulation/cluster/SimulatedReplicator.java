@@ -31,17 +31,16 @@ final class SimulatedReplicator {
   }
 
   Behavior<Replicator.Command> behavior() {
-    return Behaviors.receiveMessage(
-        command -> {
-          if (command instanceof Replicator.Get<?> get) {
-            onGet(get);
-          } else if (command instanceof Replicator.Update<?> update) {
-            onUpdate(update);
-          } else if (command instanceof Replicator.Subscribe<?> subscribe) {
-            onSubscribe(subscribe);
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      if (command instanceof Replicator.Get<?> get) {
+        onGet(get);
+      } else if (command instanceof Replicator.Update<?> update) {
+        onUpdate(update);
+      } else if (command instanceof Replicator.Subscribe<?> subscribe) {
+        onSubscribe(subscribe);
+      }
+      return Behaviors.same();
+    });
   }
 
   @SuppressWarnings("unchecked") // All values of a key have the key's type.
@@ -114,12 +113,11 @@ final class SimulatedReplicator {
 
   /** Sends the values that differ from those of another member. */
   void gossipTo(HostPort at, SimulatedReplicator other) {
-    values.forEach(
-        (id, value) -> {
-          if (!value.equals(other.values.get(id))) {
-            gossip.sendValue(at, value, replica -> replica.data().merge(id, value));
-          }
-        });
+    values.forEach((id, value) -> {
+      if (!value.equals(other.values.get(id))) {
+        gossip.sendValue(at, value, replica -> replica.data().merge(id, value));
+      }
+    });
   }
 
   private void merge(String id, ReplicatedData received) {

@@ -144,26 +144,22 @@ public final class WholeNode {
     if (directory != null) {
       return;
     }
-    unchecked(
-        () -> {
-          Settings settings = settings();
-          directory = DataDirectory.open(path, id, CLUSTER, random.split());
-          lifecycle =
-              new Lifecycle(settings, directory, clock, random.split(), JoinTimeouts.DEFAULT);
-          if (lifecycle.begin().isPresent()) {
-            exit();
-          } else {
-            run.audit()
-                .require(
-                    Check.REMOVED_STAYS_OUT,
-                    !hasDeparted,
-                    () -> id + " runs again after its removal");
-            log("starts" + (joinsOnly ? " with AITTA_INITIAL_NODES=0" : ""));
-            run.onStarting(this);
-            system = new Incarnation();
-            system.start();
-          }
-        });
+    unchecked(() -> {
+      Settings settings = settings();
+      directory = DataDirectory.open(path, id, CLUSTER, random.split());
+      lifecycle = new Lifecycle(settings, directory, clock, random.split(), JoinTimeouts.DEFAULT);
+      if (lifecycle.begin().isPresent()) {
+        exit();
+      } else {
+        run.audit()
+            .require(
+                Check.REMOVED_STAYS_OUT, !hasDeparted, () -> id + " runs again after its removal");
+        log("starts" + (joinsOnly ? " with AITTA_INITIAL_NODES=0" : ""));
+        run.onStarting(this);
+        system = new Incarnation();
+        system.start();
+      }
+    });
   }
 
   public void startAfter(long nanos) {
@@ -182,12 +178,11 @@ public final class WholeNode {
       return;
     }
     log("crashes");
-    unchecked(
-        () -> {
-          exit();
-          // Actors save their state when they stop. Moving the directory makes those writes fail.
-          path = Files.move(path, nextPath());
-        });
+    unchecked(() -> {
+      exit();
+      // Actors save their state when they stop. Moving the directory makes those writes fail.
+      path = Files.move(path, nextPath());
+    });
     if (system != null) {
       system.terminate();
     }
@@ -208,12 +203,11 @@ public final class WholeNode {
   public Snapshot snapshot() {
     log("has a snapshot taken");
     Map<String, byte[]> files = new TreeMap<>();
-    unchecked(
-        () -> {
-          for (Path file : metadataFiles()) {
-            files.put(file.getFileName().toString(), Files.readAllBytes(file));
-          }
-        });
+    unchecked(() -> {
+      for (Path file : metadataFiles()) {
+        files.put(file.getFileName().toString(), Files.readAllBytes(file));
+      }
+    });
     return new Snapshot(disk.copy(), files, claims());
   }
 
@@ -222,18 +216,17 @@ public final class WholeNode {
     log("is restored from its snapshot, " + (isDeclared ? "declared" : "undeclared"));
     disk = snapshot.disk().copy();
     claimsAtExit = snapshot.claims();
-    unchecked(
-        () -> {
-          for (Path file : metadataFiles()) {
-            Files.delete(file);
-          }
-          for (Map.Entry<String, byte[]> file : snapshot.files().entrySet()) {
-            Files.write(path.resolve(file.getKey()), file.getValue());
-          }
-          if (isDeclared && run.bug().marksRestored()) {
-            DataDirectory.markRestored(path);
-          }
-        });
+    unchecked(() -> {
+      for (Path file : metadataFiles()) {
+        Files.delete(file);
+      }
+      for (Map.Entry<String, byte[]> file : snapshot.files().entrySet()) {
+        Files.write(path.resolve(file.getKey()), file.getValue());
+      }
+      if (isDeclared && run.bug().marksRestored()) {
+        DataDirectory.markRestored(path);
+      }
+    });
   }
 
   /** Omits the fingerprint, which must keep its inode, and the lock, which a read would release. */
@@ -288,11 +281,10 @@ public final class WholeNode {
 
   /** Like {@link #restoreFirstSettings}, but the node recognizes the copy. */
   public void copyFirstSettings() {
-    stopAndChange(
-        stopped -> {
-          stopped.keepSettings(SettingsTable.EMPTY.toBytes());
-          stopped.distrustSettings();
-        });
+    stopAndChange(stopped -> {
+      stopped.keepSettings(SettingsTable.EMPTY.toBytes());
+      stopped.distrustSettings();
+    });
     log("is given a copy of its first settings");
   }
 
@@ -312,12 +304,11 @@ public final class WholeNode {
 
   private void stopAndChange(IOConsumer<DataDirectory> change) {
     crash();
-    unchecked(
-        () -> {
-          try (DataDirectory stopped = DataDirectory.open(path, id, CLUSTER, random.split())) {
-            change.accept(stopped);
-          }
-        });
+    unchecked(() -> {
+      try (DataDirectory stopped = DataDirectory.open(path, id, CLUSTER, random.split())) {
+        change.accept(stopped);
+      }
+    });
   }
 
   /** Asks the node to raise the feature level. Does nothing unless it is ready. */
@@ -352,12 +343,11 @@ public final class WholeNode {
               RESTART_NANOS,
               () -> {
                 if (directory == open) {
-                  unchecked(
-                      () -> {
-                        directory.recognizeCopy();
-                        system = new Incarnation();
-                        system.start();
-                      });
+                  unchecked(() -> {
+                    directory.recognizeCopy();
+                    system = new Incarnation();
+                    system.start();
+                  });
                 }
               });
     } else {

@@ -217,18 +217,17 @@ public final class WholeNodeData implements Part {
   }
 
   public void received(Envelope envelope) {
-    node.execute(
-        () -> {
-          if (engines != null && !tables.isClosed()) {
-            peers.received(
-                new Envelope(
-                    envelope.from(),
-                    envelope.startMillis(),
-                    envelope.sentMillis(),
-                    envelope.budgetMillis(),
-                    run.bug().arriving(envelope.message())));
-          }
-        });
+    node.execute(() -> {
+      if (engines != null && !tables.isClosed()) {
+        peers.received(
+            new Envelope(
+                envelope.from(),
+                envelope.startMillis(),
+                envelope.sentMillis(),
+                envelope.budgetMillis(),
+                run.bug().arriving(envelope.message())));
+      }
+    });
   }
 
   private void awaitRecovery(DataDirectory directory) {
@@ -264,16 +263,14 @@ public final class WholeNodeData implements Part {
   /** Makes an unused bucket strong, and calls {@code onAcknowledged} if that succeeds. */
   public void makeStrong(String bucket, Runnable onAcknowledged) {
     BucketUpdate strong = new BucketUpdate(Map.of("consistency", "strong", "together", "true"));
-    node.execute(
-        () ->
-            consistency
-                .run(bucket, strong)
-                .thenAccept(
-                    reply -> {
-                      if (reply instanceof NodeReply.Given && !tables.isClosed()) {
-                        onAcknowledged.run();
-                      }
-                    }));
+    node.execute(() ->
+        consistency
+            .run(bucket, strong)
+            .thenAccept(reply -> {
+              if (reply instanceof NodeReply.Given && !tables.isClosed()) {
+                onAcknowledged.run();
+              }
+            }));
   }
 
   public void finishAbandonedChanges() {

@@ -57,12 +57,11 @@ public final class JournalWrites {
     timeline.after(
         latencyNanos.getAsLong(),
         () ->
-            afterFsync(
-                () -> {
-                  if (!closed && pending.remove(key) != null) {
-                    finish(events, writes, done);
-                  }
-                }));
+            afterFsync(() -> {
+              if (!closed && pending.remove(key) != null) {
+                finish(events, writes, done);
+              }
+            }));
     return done.future();
   }
 

@@ -222,15 +222,14 @@ public final class OpenDisk implements RowStore {
   public void flush() {
     checkOpen();
     disk.flushed.clear();
-    tables.forEach(
-        (id, table) -> {
-          disk.flushed.put(id, table.copy());
-          SimulatedDisk.Events events = disk.journal.get(id.persistenceId());
-          while (events != null && !events.kept.isEmpty() && isIn(table, events)) {
-            events.kept.remove(0);
-            events.deletedTo++;
-          }
-        });
+    tables.forEach((id, table) -> {
+      disk.flushed.put(id, table.copy());
+      SimulatedDisk.Events events = disk.journal.get(id.persistenceId());
+      while (events != null && !events.kept.isEmpty() && isIn(table, events)) {
+        events.kept.remove(0);
+        events.deletedTo++;
+      }
+    });
   }
 
   @Override

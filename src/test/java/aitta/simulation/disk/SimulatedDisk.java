@@ -74,13 +74,12 @@ public final class SimulatedDisk {
   /** Copies the whole directory, as a backup does. */
   public SimulatedDisk copy() {
     SimulatedDisk copy = new SimulatedDisk(incarnation);
-    journal.forEach(
-        (id, events) -> {
-          Events same = new Events();
-          same.deletedTo = events.deletedTo;
-          same.kept.addAll(events.kept);
-          copy.journal.put(id, same);
-        });
+    journal.forEach((id, events) -> {
+      Events same = new Events();
+      same.deletedTo = events.deletedTo;
+      same.kept.addAll(events.kept);
+      copy.journal.put(id, same);
+    });
     flushed.forEach((id, table) -> copy.flushed.put(id, table.copy()));
     copy.ring = ring;
     copy.isNew = isNew;
@@ -106,13 +105,12 @@ public final class SimulatedDisk {
   public Context historyOf(Key key, boolean orAsHint) {
     byte[] name = RowNames.of(key);
     return persistenceIds()
-        .flatMap(
-            id ->
-                id.equals(HintStore.TABLE.persistenceId())
-                    ? rowsOf(id).entrySet().stream()
-                        .filter(row -> orAsHint && NodeState.endsWith(row.getKey(), name))
-                        .map(row -> NodeState.hinted(row.getValue()))
-                    : Stream.ofNullable(rowsOf(id).get(name)).map(SiblingsFormat::decode))
+        .flatMap(id ->
+            id.equals(HintStore.TABLE.persistenceId())
+                ? rowsOf(id).entrySet().stream()
+                    .filter(row -> orAsHint && NodeState.endsWith(row.getKey(), name))
+                    .map(row -> NodeState.hinted(row.getValue()))
+                : Stream.ofNullable(rowsOf(id).get(name)).map(SiblingsFormat::decode))
         .map(Siblings::context)
         .reduce(Context.EMPTY, Context::join);
   }

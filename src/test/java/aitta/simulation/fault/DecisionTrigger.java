@@ -151,14 +151,13 @@ public final class DecisionTrigger {
    */
   private void straggle(Action action, SimulatedNode late, SimulatedNode voter, NodeId rebalancer) {
     SplittableRandom random = new SplittableRandom(action.number());
-    cluster.log(
-        () ->
-            late.id
-                + " receives nothing from "
-                + rebalancer
-                + ", and "
-                + voter.id
-                + " receives its messages late");
+    cluster.log(() ->
+        late.id
+            + " receives nothing from "
+            + rebalancer
+            + ", and "
+            + voter.id
+            + " receives its messages late");
     cluster.network().set(rebalancer, late.id, true);
     cluster.network().set(late.id, rebalancer, true);
     cluster.network().delay(late.id, voter.id, random.nextLong(600, 2_400));

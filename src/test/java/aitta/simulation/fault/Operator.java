@@ -104,12 +104,11 @@ public final class Operator {
         .filter(SimulatedNode::isAbsent)
         .findFirst()
         .filter(node -> cluster.nodes().stream().anyMatch(SimulatedNode::isUp))
-        .ifPresent(
-            node -> {
-              cluster.log(() -> node.id + " joins");
-              node.join();
-              cluster.detect();
-            });
+        .ifPresent(node -> {
+          cluster.log(() -> node.id + " joins");
+          node.join();
+          cluster.detect();
+        });
   }
 
   private void leave(SimulatedNode node, SplittableRandom random, boolean byForce) {
@@ -209,12 +208,11 @@ public final class Operator {
   private boolean hasRemainingMember(SimulatedNode but) {
     Ring ring = cluster.ring();
     return cluster.nodes().stream()
-        .anyMatch(
-            node ->
-                node != but
-                    && !node.isAbsent()
-                    && ring.members().containsKey(node.id)
-                    && !ring.isLeaving(node.id));
+        .anyMatch(node ->
+            node != but
+                && !node.isAbsent()
+                && ring.members().containsKey(node.id)
+                && !ring.isLeaving(node.id));
   }
 
   private void later(SimulatedNode node, SplittableRandom random, int attempt) {
@@ -257,23 +255,21 @@ public final class Operator {
       granted.forced().stream()
           .filter(range -> ring.replicaSetOf(range).before().equals(List.of(node.id)))
           .forEach(strong::acceptLoss);
-      cluster.log(
-          () ->
-              node.id
-                  + " is removed by an operator, through "
-                  + asked.id
-                  + (granted.forced().isEmpty()
-                      ? ""
-                      : ", with forced reconfigurations for " + granted.forced()));
+      cluster.log(() ->
+          node.id
+              + " is removed by an operator, through "
+              + asked.id
+              + (granted.forced().isEmpty()
+                  ? ""
+                  : ", with forced reconfigurations for " + granted.forced()));
       asked
           .register()
-          .change(
-              newest ->
-                  force
-                      ? cluster.withUnused(
-                          DeparturePlan.removedByForce(
-                              cluster.withoutUnused(newest, asked.id), node.id))
-                      : newest.withoutMember(node.id));
+          .change(newest ->
+              force
+                  ? cluster.withUnused(
+                      DeparturePlan.removedByForce(
+                          cluster.withoutUnused(newest, asked.id), node.id))
+                  : newest.withoutMember(node.id));
     }
     return verdict == DeparturePlan.Unknown.INSTANCE || verdict instanceof DeparturePlan.Granted;
   }

@@ -200,10 +200,9 @@ public final class RaftFaults {
           directory.lostLogs == null
               || directory.lostLogs.lost().contains(range)
               || directory.flushed.entrySet().stream()
-                  .anyMatch(
-                      table ->
-                          table.getKey().kind() == TableId.RAFT_LOG
-                              && !table.getValue().holes().isEmpty());
+                  .anyMatch(table ->
+                      table.getKey().kind() == TableId.RAFT_LOG
+                          && !table.getValue().holes().isEmpty());
       if (isLost || cluster.ownersOf(range).contains(node) && !isWhole(disk, range)) {
         return false;
       }

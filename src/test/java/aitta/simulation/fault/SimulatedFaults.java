@@ -93,9 +93,8 @@ public final class SimulatedFaults {
       case DISK_FAILS -> {
         if (node.isUp()) {
           boolean written = random.nextBoolean();
-          cluster.log(
-              () ->
-                  "the next write of " + node.id + " fails" + (written ? ", but is on disk" : ""));
+          cluster.log(() ->
+              "the next write of " + node.id + " fails" + (written ? ", but is on disk" : ""));
           node.process()
               .failNextWrite(
                   written ? JournalWrites.Failure.WRITTEN : JournalWrites.Failure.NOT_WRITTEN);
@@ -260,13 +259,12 @@ public final class SimulatedFaults {
         }
       }
     }
-    cluster.log(
-        () ->
-            (oneWay ? "one way from " : "cut off: ")
-                + IntStream.range(0, nodes.size())
-                    .filter(i -> (parts >> i & 1) == 1)
-                    .mapToObj(i -> nodes.get(i).id.toString())
-                    .collect(Collectors.joining(" ")));
+    cluster.log(() ->
+        (oneWay ? "one way from " : "cut off: ")
+            + IntStream.range(0, nodes.size())
+                .filter(i -> (parts >> i & 1) == 1)
+                .mapToObj(i -> nodes.get(i).id.toString())
+                .collect(Collectors.joining(" ")));
     cluster.detect();
     cluster.timeline().after(lasts, () -> repair(parts));
   }

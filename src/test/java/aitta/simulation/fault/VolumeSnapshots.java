@@ -165,15 +165,14 @@ public final class VolumeSnapshots {
   /** Lets the connected nodes find all evidence, and then accepts the loss as an operator would. */
   public void rest() {
     runFor(DETECTION_NANOS);
-    rollbacks.forEach(
-        (node, rollback) ->
-            run.audit()
-                .require(
-                    Check.ROLLBACK_DETECTED,
-                    rollback.isReported() || rollback.peersWithEvidence().isEmpty(),
-                    () ->
-                        "%s does not report the rollback of which %s has evidence"
-                            .formatted(node.id, rollback.peersWithEvidence().get(0).id)));
+    rollbacks.forEach((node, rollback) ->
+        run.audit()
+            .require(
+                Check.ROLLBACK_DETECTED,
+                rollback.isReported() || rollback.peersWithEvidence().isEmpty(),
+                () ->
+                    "%s does not report the rollback of which %s has evidence"
+                        .formatted(node.id, rollback.peersWithEvidence().get(0).id)));
     if (run.audit().isClean() && readyNodes().size() == run.nodes().size()) {
       acceptLoss();
       awaitEqualCopies();

@@ -111,16 +111,15 @@ public final class Machine {
   }
 
   private static Behavior<GuardianTask> guardian() {
-    return Behaviors.setup(
-        context ->
-            Behaviors.receive(GuardianTask.class)
-                .onMessage(
-                    GuardianTask.class,
-                    order -> {
-                      order.what().accept(context);
-                      return Behaviors.same();
-                    })
-                .build());
+    return Behaviors.setup(context ->
+        Behaviors.receive(GuardianTask.class)
+            .onMessage(
+                GuardianTask.class,
+                order -> {
+                  order.what().accept(context);
+                  return Behaviors.same();
+                })
+            .build());
   }
 
   String name() {

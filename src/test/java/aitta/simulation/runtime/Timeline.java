@@ -116,13 +116,12 @@ public final class Timeline {
   <T> T whileDraining(Supplier<T> made) {
     AtomicBoolean done = new AtomicBoolean();
     Thread helper =
-        new Thread(
-            () -> {
-              while (!done.get()) {
-                drain();
-                Thread.onSpinWait();
-              }
-            });
+        new Thread(() -> {
+          while (!done.get()) {
+            drain();
+            Thread.onSpinWait();
+          }
+        });
     helper.start();
     try {
       return made.get();

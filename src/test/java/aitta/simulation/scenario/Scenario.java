@@ -159,10 +159,9 @@ public enum Scenario {
   /**
    * Some strong requests and jobs run on worker threads, or wait for memory, beyond their timeout.
    */
-  STRONG_SLOW_REQUESTS(
-      (seed, random) ->
-          (seed % 3 == 0 ? StrongScenarios.jobs(seed, random) : StrongScenarios.plain(seed, random))
-              .with(Option.SLOW_REQUESTS)),
+  STRONG_SLOW_REQUESTS((seed, random) ->
+      (seed % 3 == 0 ? StrongScenarios.jobs(seed, random) : StrongScenarios.plain(seed, random))
+          .with(Option.SLOW_REQUESTS)),
   /**
    * An empty replica copies several keys in pieces, while clients write and either side crashes.
    */

@@ -148,10 +148,9 @@ class AittaSessionRepositoryTest {
     client.put(key(id), stored(id), WriteOptions.DEFAULT.beside().ttl(Duration.ofSeconds(1)));
     await()
         .atMost(WAIT)
-        .until(
-            () ->
-                client.get(key(id)) instanceof ReadResult.Siblings siblings
-                    && siblings.versions().stream().anyMatch(StoredVersion::isDeleted));
+        .until(() ->
+            client.get(key(id)) instanceof ReadResult.Siblings siblings
+                && siblings.versions().stream().anyMatch(StoredVersion::isDeleted));
     request(id, session -> assertThat(session.<String>getAttribute("user")).isEqualTo("anna"));
     assertThat(client.get(key(id))).isInstanceOf(ReadResult.Found.class);
   }

@@ -91,16 +91,11 @@ class BucketStorageIT extends BackupStorageContractTest {
         .client()
         .listMultipartUploads(list -> list.bucket(SeaweedFs.BUCKET).prefix(prefix))
         .uploads()
-        .forEach(
-            upload ->
-                store
-                    .client()
-                    .abortMultipartUpload(
-                        abort ->
-                            abort
-                                .bucket(SeaweedFs.BUCKET)
-                                .key(upload.key())
-                                .uploadId(upload.uploadId())));
+        .forEach(upload ->
+            store
+                .client()
+                .abortMultipartUpload(abort ->
+                    abort.bucket(SeaweedFs.BUCKET).key(upload.key()).uploadId(upload.uploadId())));
   }
 
   @Test

@@ -54,32 +54,28 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
 
   private Outcome runAll(Request.Batch several) {
     try {
-      return objects.atomically(
-          () -> {
-            List<Outcome> outcomes = new ArrayList<>(several.requests().size());
-            long bytes = 0;
-            long maxBytes = MAX_READ_BYTES;
-            for (Request request : several.requests()) {
-              long mark = objects.meter().mark();
-              Outcome outcome =
-                  request instanceof Request.Read read ? readWhole(read) : run(request);
-              bytes += bytesOf(outcome);
-              maxBytes = Math.max(maxBytes, bytesOf(outcome));
-              if (!request.isRead() && !(outcome instanceof Outcome.WriteDone)) {
-                throw new RefusedException(outcomes.size(), outcome);
-              }
-              if (bytes > maxBytes) {
-                throw new RefusedException(outcomes.size(), new Outcome.TooLarge(maxBytes));
-              }
-              if (outcome instanceof Outcome.WriteDone done) { // The replaced value is garbage now.
-                objects
-                    .meter()
-                    .discardSince(mark + WRITE_OUTCOME_BYTES + done.siblings().valueBytes());
-              }
-              outcomes.add(outcome);
-            }
-            return new Outcome.BatchDone(outcomes);
-          });
+      return objects.atomically(() -> {
+        List<Outcome> outcomes = new ArrayList<>(several.requests().size());
+        long bytes = 0;
+        long maxBytes = MAX_READ_BYTES;
+        for (Request request : several.requests()) {
+          long mark = objects.meter().mark();
+          Outcome outcome = request instanceof Request.Read read ? readWhole(read) : run(request);
+          bytes += bytesOf(outcome);
+          maxBytes = Math.max(maxBytes, bytesOf(outcome));
+          if (!request.isRead() && !(outcome instanceof Outcome.WriteDone)) {
+            throw new RefusedException(outcomes.size(), outcome);
+          }
+          if (bytes > maxBytes) {
+            throw new RefusedException(outcomes.size(), new Outcome.TooLarge(maxBytes));
+          }
+          if (outcome instanceof Outcome.WriteDone done) { // The replaced value is garbage now.
+            objects.meter().discardSince(mark + WRITE_OUTCOME_BYTES + done.siblings().valueBytes());
+          }
+          outcomes.add(outcome);
+        }
+        return new Outcome.BatchDone(outcomes);
+      });
     } catch (RefusedException e) {
       return e.outcome;
     }
@@ -110,38 +106,37 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     if (request instanceof Request.Batch several) {
       return runAll(several);
     }
-    return objects.atomically(
-        () -> {
-          if (request instanceof Request.Read read) {
-            return read(read.key());
-          }
-          if (request instanceof Request.ReadFields read) {
-            StoredObject object = objects.find(read.key());
-            return new Outcome.FieldsRead(
-                FieldPages.read(objects, read.key(), read.range()),
-                majority(),
-                n,
-                object == null
-                    ? ClientContext.NOTHING
-                    : Versions.contextOnly(object.value().dot()).seen());
-          }
-          if (!(request instanceof Request.Write write)) {
-            throw Invariant.unexpectedType(Request.class, request);
-          }
-          if (write.id().isEmpty()) {
-            return write(write);
-          }
-          IdempotentWrites responses = new IdempotentWrites(this);
-          Outcome.WriteDone first = responses.find(write);
-          if (first != null) {
-            return first;
-          }
-          Outcome outcome = write(write);
-          if (outcome instanceof Outcome.WriteDone done) {
-            responses.remember(write, done);
-          }
-          return outcome;
-        });
+    return objects.atomically(() -> {
+      if (request instanceof Request.Read read) {
+        return read(read.key());
+      }
+      if (request instanceof Request.ReadFields read) {
+        StoredObject object = objects.find(read.key());
+        return new Outcome.FieldsRead(
+            FieldPages.read(objects, read.key(), read.range()),
+            majority(),
+            n,
+            object == null
+                ? ClientContext.NOTHING
+                : Versions.contextOnly(object.value().dot()).seen());
+      }
+      if (!(request instanceof Request.Write write)) {
+        throw Invariant.unexpectedType(Request.class, request);
+      }
+      if (write.id().isEmpty()) {
+        return write(write);
+      }
+      IdempotentWrites responses = new IdempotentWrites(this);
+      Outcome.WriteDone first = responses.find(write);
+      if (first != null) {
+        return first;
+      }
+      Outcome outcome = write(write);
+      if (outcome instanceof Outcome.WriteDone done) {
+        responses.remember(write, done);
+      }
+      return outcome;
+    });
   }
 
   private int majority() {

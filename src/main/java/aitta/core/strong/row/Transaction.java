@@ -235,18 +235,17 @@ public final class Transaction implements Rows {
     long bytesBefore = bytes;
     savepoints
         .pop()
-        .forEach(
-            (row, before) -> {
-              bytes -= Objects.requireNonNull(rows.changes().get(row)).length;
-              if (before == UNCHANGED) {
-                rows.restore(row, null);
-                bytes -= row.length;
-                meter.store(-ROW_OVERHEAD_BYTES);
-              } else {
-                rows.restore(row, before);
-                bytes += before.length;
-              }
-            });
+        .forEach((row, before) -> {
+          bytes -= Objects.requireNonNull(rows.changes().get(row)).length;
+          if (before == UNCHANGED) {
+            rows.restore(row, null);
+            bytes -= row.length;
+            meter.store(-ROW_OVERHEAD_BYTES);
+          } else {
+            rows.restore(row, before);
+            bytes += before.length;
+          }
+        });
     meter.store(bytes - bytesBefore);
   }
 
@@ -272,17 +271,16 @@ public final class Transaction implements Rows {
   public EntryEffects effects() {
     List<Row> all = new ArrayList<>(rows.changes().size());
     rows.changes()
-        .forEach(
-            (row, value) -> {
-              if (value != Overlay.DELETED) {
-                all.add(new Row(row, value));
-              } else if (!Layout.isOfChange(row) || Layout.changeOf(row) <= beforeFirst) {
-                // A change index row whose id belongs to this transaction was created and deleted
-                // here. No replica has stored that row, so its delete is omitted. All other deletes
-                // are replicated.
-                all.add(new Row(row, null));
-              }
-            });
+        .forEach((row, value) -> {
+          if (value != Overlay.DELETED) {
+            all.add(new Row(row, value));
+          } else if (!Layout.isOfChange(row) || Layout.changeOf(row) <= beforeFirst) {
+            // A change index row whose id belongs to this transaction was created and deleted
+            // here. No replica has stored that row, so its delete is omitted. All other deletes
+            // are replicated.
+            all.add(new Row(row, null));
+          }
+        });
     return new EntryEffects(millis, all);
   }
 }

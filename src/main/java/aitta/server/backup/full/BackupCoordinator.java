@@ -65,22 +65,21 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
   public CompletionStage<Started> begin(String name) {
     Set<NodeId> members = new TreeSet<>(nodes.members());
     return askAll(reachable(members), Action.PREPARE, new Step(name, null, null), PREPARE_MILLIS)
-        .thenCompose(
-            result -> {
-              List<NodeId> ready = nodesWhere(result, StepResponse.DONE::equals);
-              String conflict =
-                  result.values().stream()
-                      .map(StepResponse::conflict)
-                      .filter(Objects::nonNull)
-                      .findFirst()
-                      .orElse(null);
-              if (conflict != null) {
-                abort(name, ready);
-                return CompletableFuture.completedFuture(new Started(null, conflict));
-              }
-              run(name, members, ready);
-              return report(name, members).thenApply(report -> started(name, report));
-            });
+        .thenCompose(result -> {
+          List<NodeId> ready = nodesWhere(result, StepResponse.DONE::equals);
+          String conflict =
+              result.values().stream()
+                  .map(StepResponse::conflict)
+                  .filter(Objects::nonNull)
+                  .findFirst()
+                  .orElse(null);
+          if (conflict != null) {
+            abort(name, ready);
+            return CompletableFuture.completedFuture(new Started(null, conflict));
+          }
+          run(name, members, ready);
+          return report(name, members).thenApply(report -> started(name, report));
+        });
   }
 
   /**
@@ -94,23 +93,20 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
 
   private void run(String name, Set<NodeId> members, List<NodeId> ready) {
     checkpoint(ready, Action.FIRST_CHECKPOINT, new Step(name, null, null))
-        .thenCompose(
-            result -> {
-              List<NodeId> done = nodesWhere(result, StepResponse.DONE::equals);
-              abort(name, ready.stream().filter(node -> !done.contains(node)).toList());
-              Set<NodeId> missing = new TreeSet<>(members);
-              missing.removeAll(done);
-              Step second = new Step(name, names(members), names(missing));
-              return checkpoint(done, Action.SECOND_CHECKPOINT, second);
-            })
-        .whenComplete(
-            (result, failure) -> {
-              boolean complete =
-                  failure == null
-                      && nodesWhere(result, StepResponse.DONE::equals).size() == members.size();
-              LOG.info(
-                  "backup '{}' is {}", name, complete ? "complete" : "not complete: " + result);
-            });
+        .thenCompose(result -> {
+          List<NodeId> done = nodesWhere(result, StepResponse.DONE::equals);
+          abort(name, ready.stream().filter(node -> !done.contains(node)).toList());
+          Set<NodeId> missing = new TreeSet<>(members);
+          missing.removeAll(done);
+          Step second = new Step(name, names(members), names(missing));
+          return checkpoint(done, Action.SECOND_CHECKPOINT, second);
+        })
+        .whenComplete((result, failure) -> {
+          boolean complete =
+              failure == null
+                  && nodesWhere(result, StepResponse.DONE::equals).size() == members.size();
+          LOG.info("backup '{}' is {}", name, complete ? "complete" : "not complete: " + result);
+        });
   }
 
   private void abort(String name, Collection<NodeId> some) {
@@ -240,15 +236,12 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
     // Nodes that are still working on the step get no keep-alive. If the step's request or response
     // was lost, the backup must time out on that node.
     ask(reachable(atWork), Action.REPORT, step, REPORT_MILLIS)
-        .forEach(
-            (node, report) ->
-                report.thenAccept(
-                    result -> {
-                      if (result != null && hasEnded(result)) {
-                        Objects.requireNonNull(answers.get(node))
-                            .complete(outcome(result.report()));
-                      }
-                    }));
+        .forEach((node, report) ->
+            report.thenAccept(result -> {
+              if (result != null && hasEnded(result)) {
+                Objects.requireNonNull(answers.get(node)).complete(outcome(result.report()));
+              }
+            }));
     checkLater(name, answers, unreachableNow);
   }
 

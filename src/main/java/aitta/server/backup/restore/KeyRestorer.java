@@ -69,11 +69,10 @@ record KeyRestorer(
     // There is at most one group per key. Recursion could overflow the stack.
     for (int i = 0; i < entries.size(); i++) {
       all =
-          all.thenCompose(
-              before ->
-                  before instanceof Done && !left.isEmpty()
-                      ? restoreGroup(left, concurrency.getAsInt()).thenApply(before::and)
-                      : CompletableFuture.completedStage(before));
+          all.thenCompose(before ->
+              before instanceof Done && !left.isEmpty()
+                  ? restoreGroup(left, concurrency.getAsInt()).thenApply(before::and)
+                  : CompletableFuture.completedStage(before));
     }
     return all;
   }
@@ -121,21 +120,20 @@ record KeyRestorer(
     // Read from all owners, because a tombstone on any of them would supersede the saved versions.
     return requests
         .apply(new Request.Read(key, ConsistencyLevel.ALL, false, TIMEOUT))
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.ReadDone read)) {
-                return CompletableFuture.completedStage(failure(key, outcome));
-              }
-              Siblings present = read.siblings();
-              if (!merge && (isOwnBackup || !saved.includes(present))) {
-                return rewrite(key, values, present, latest);
-              }
-              // Store the merged state, because some owners may just have collected its tombstones.
-              Siblings merged = saved.join(present);
-              boolean isCovered =
-                  values(merged, latest).stream().noneMatch(version -> saved.has(version.dot()));
-              return join.apply(key, merged).thenApply((isCovered ? COVERED : RESTORED)::and);
-            });
+        .thenCompose(outcome -> {
+          if (!(outcome instanceof Outcome.ReadDone read)) {
+            return CompletableFuture.completedStage(failure(key, outcome));
+          }
+          Siblings present = read.siblings();
+          if (!merge && (isOwnBackup || !saved.includes(present))) {
+            return rewrite(key, values, present, latest);
+          }
+          // Store the merged state, because some owners may just have collected its tombstones.
+          Siblings merged = saved.join(present);
+          boolean isCovered =
+              values(merged, latest).stream().noneMatch(version -> saved.has(version.dot()));
+          return join.apply(key, merged).thenApply((isCovered ? COVERED : RESTORED)::and);
+        });
   }
 
   /**
@@ -167,12 +165,11 @@ record KeyRestorer(
 
   private static boolean hasContentOf(List<Version> versions, Version other) {
     return versions.stream()
-        .anyMatch(
-            one ->
-                Arrays.equals(one.value(), other.value())
-                    && one.contentType().equals(other.contentType())
-                    && one.contentEncoding().equals(other.contentEncoding())
-                    && one.expiresAtMillis() == other.expiresAtMillis());
+        .anyMatch(one ->
+            Arrays.equals(one.value(), other.value())
+                && one.contentType().equals(other.contentType())
+                && one.contentEncoding().equals(other.contentEncoding())
+                && one.expiresAtMillis() == other.expiresAtMillis());
   }
 
   private CompletionStage<RestoreIntake.Outcome> write(

@@ -122,11 +122,10 @@ public record RestoreIntake(
         batch.secrets().stream().filter(secret -> !isAmong(secret, secrets.get())).toList();
     CompletionStage<String> sent =
         unknown.isEmpty() ? CompletableFuture.completedFuture(null) : sendSecrets(unknown);
-    return sent.thenCompose(
-        problem ->
-            problem == null
-                ? store(batch, merge)
-                : CompletableFuture.completedFuture(new Outcome.NotReady(problem)));
+    return sent.thenCompose(problem ->
+        problem == null
+            ? store(batch, merge)
+            : CompletableFuture.completedFuture(new Outcome.NotReady(problem)));
   }
 
   private static boolean isAmong(byte[] secret, List<byte[]> all) {
@@ -189,31 +188,26 @@ public record RestoreIntake(
     Set<NodeId> refusedBy = ConcurrentHashMap.newKeySet();
     CompletableFuture<Boolean> enough = new CompletableFuture<>();
     long id =
-        peers.open(
-            (from, reply) -> {
-              (reply instanceof EventualMessage.Stored ? storedBy : refusedBy).add(from);
-              if (storedBy.size() >= required) {
-                enough.complete(true);
-              } else if (all.size() - refusedBy.size() < required) {
-                enough.complete(false);
-              }
-            });
+        peers.open((from, reply) -> {
+          (reply instanceof EventualMessage.Stored ? storedBy : refusedBy).add(from);
+          if (storedBy.size() >= required) {
+            enough.complete(true);
+          } else if (all.size() - refusedBy.size() < required) {
+            enough.complete(false);
+          }
+        });
     for (NodeId owner : all) {
       peers.ask(owner, new EventualMessage.Store(id, key, siblings, route.epoch()), TIMEOUT_MILLIS);
     }
     return enough
         .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .whenComplete((done, failure) -> peers.close(id))
-        .thenApply(
-            done ->
-                done
-                    ? new Outcome.Done(0)
-                    : new Outcome.QuorumNotMet(
-                        "key "
-                            + key.fullName()
-                            + " was not stored by a majority of its owners "
-                            + all,
-                        required,
-                        storedBy.size()));
+        .thenApply(done ->
+            done
+                ? new Outcome.Done(0)
+                : new Outcome.QuorumNotMet(
+                    "key " + key.fullName() + " was not stored by a majority of its owners " + all,
+                    required,
+                    storedBy.size()));
   }
 }

@@ -137,10 +137,9 @@ final class S3Connection {
     String names =
         environment.entrySet().stream()
             .filter(one -> one.getKey().startsWith("AWS_"))
-            .filter(
-                one ->
-                    EnvironmentValues.isQuoted(one.getValue())
-                        || !one.getValue().equals(one.getValue().strip()))
+            .filter(one ->
+                EnvironmentValues.isQuoted(one.getValue())
+                    || !one.getValue().equals(one.getValue().strip()))
             .map(Map.Entry::getKey)
             .sorted()
             .collect(Collectors.joining(", "));

@@ -121,21 +121,17 @@ final class Upload extends BackupStorage.NewFile {
   public void commit() throws IOException {
     if (isMultipart) {
       sendPart();
-      send(
-          s3 ->
-              s3.completeMultipartUpload(
-                  complete ->
-                      complete
-                          .bucket(folder.bucket())
-                          .key(key)
-                          .uploadId(uploadId)
-                          .multipartUpload(all -> all.parts(parts))));
+      send(s3 ->
+          s3.completeMultipartUpload(complete ->
+              complete
+                  .bucket(folder.bucket())
+                  .key(key)
+                  .uploadId(uploadId)
+                  .multipartUpload(all -> all.parts(parts))));
     } else {
       String checksum = checksum();
-      send(
-          s3 ->
-              s3.putObject(
-                  put -> put.bucket(folder.bucket()).key(key).contentMD5(checksum), body()));
+      send(s3 ->
+          s3.putObject(put -> put.bucket(folder.bucket()).key(key).contentMD5(checksum), body()));
     }
     isCommitted = true;
   }
@@ -171,15 +167,13 @@ final class Upload extends BackupStorage.NewFile {
       return false;
     }
     try {
-      send(
-          s3 ->
-              s3.abortMultipartUpload(
-                  abort ->
-                      abort
-                          .bucket(folder.bucket())
-                          .key(key)
-                          .uploadId(uploadId)
-                          .overrideConfiguration(call -> call.apiCallTimeout(ABORT_TIMEOUT))));
+      send(s3 ->
+          s3.abortMultipartUpload(abort ->
+              abort
+                  .bucket(folder.bucket())
+                  .key(key)
+                  .uploadId(uploadId)
+                  .overrideConfiguration(call -> call.apiCallTimeout(ABORT_TIMEOUT))));
       return true;
     } catch (IOException e) {
       return false;

@@ -104,12 +104,11 @@ public final class DiskWatch {
   private void beginRound() {
     Set<NodeId> finished = ConcurrentHashMap.newKeySet();
     long id =
-        peers.open(
-            (from, reply) -> {
-              if (PROBE.outcomeOf(reply).isResponse(true)) {
-                finished.add(from);
-              }
-            });
+        peers.open((from, reply) -> {
+          if (PROBE.outcomeOf(reply).isResponse(true)) {
+            finished.add(from);
+          }
+        });
     round = new Round(id, now, finished);
     List<NodeId> others = others();
     Collections.rotate(others, rotation);

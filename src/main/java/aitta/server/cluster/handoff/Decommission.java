@@ -110,17 +110,16 @@ public final class Decommission {
   private void spreadRing(RingEntry self) {
     AskPattern.<RingKeeper.Command, RingKeeper.SpreadResult>ask(
             context.keeper(), RingKeeper.Spread::new, SPREAD_TIMEOUT, system.scheduler())
-        .whenComplete(
-            (result, failure) -> {
-              if (result == RingKeeper.SpreadResult.ALL
-                  || result == RingKeeper.SpreadResult.SOME && isAnyPeerUnreachable()) {
-                leaveRing(self);
-              } else {
-                LOG.info(
-                    "Cannot leave yet: not all members have acknowledged the latest ring; retrying");
-                departing = false;
-              }
-            });
+        .whenComplete((result, failure) -> {
+          if (result == RingKeeper.SpreadResult.ALL
+              || result == RingKeeper.SpreadResult.SOME && isAnyPeerUnreachable()) {
+            leaveRing(self);
+          } else {
+            LOG.info(
+                "Cannot leave yet: not all members have acknowledged the latest ring; retrying");
+            departing = false;
+          }
+        });
   }
 
   /**

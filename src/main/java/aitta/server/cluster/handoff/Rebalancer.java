@@ -125,13 +125,11 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
    */
   public static Behavior<Command> create(
       SharedContext shared, IntPredicate isSealed, IntSupplier movePace) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
-                  return new Rebalancer(context, timers, shared, isSealed, movePace);
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
+          return new Rebalancer(context, timers, shared, isSealed, movePace);
+        }));
   }
 
   @Override

@@ -46,10 +46,8 @@ public final class Heartbeats<A> {
     monitoredSinceNanos.keySet().retainAll(monitored);
     monitored.forEach(member -> monitoredSinceNanos.putIfAbsent(member, nowNanos));
     return members.stream()
-        .filter(
-            member ->
-                !reported.contains(member)
-                    || isTrusted(member, nowNanos) && isAnswering.test(member))
+        .filter(member ->
+            !reported.contains(member) || isTrusted(member, nowNanos) && isAnswering.test(member))
         .collect(Collectors.toSet());
   }
 

@@ -72,12 +72,10 @@ final class PeerProbes {
     Set<HostPort> targets = knownPeers.addresses(own.ringMembers()::contains);
     responders
         .values()
-        .removeIf(
-            one ->
-                !one.detector.isAvailable() && !targets.contains(one.status.at())
-                    || live.stream()
-                        .anyMatch(
-                            member -> member.isSameSystem(one.status.at(), one.status.uid())));
+        .removeIf(one ->
+            !one.detector.isAvailable() && !targets.contains(one.status.at())
+                || live.stream()
+                    .anyMatch(member -> member.isSameSystem(one.status.at(), one.status.uid())));
     if (isSearch) {
       targets.addAll(candidates());
     }
@@ -154,10 +152,9 @@ final class PeerProbes {
   Optional<Membership.StatusResponse> expand(Membership.Pong pong) {
     return Optional.ofNullable(responders.get(pong.at()))
         .filter(known -> known.status.uid() == pong.uid())
-        .map(
-            known ->
-                new Membership.StatusResponse(
-                    pong.nonce(), known.status, known.version, pong.digests()));
+        .map(known ->
+            new Membership.StatusResponse(
+                pong.nonce(), known.status, known.version, pong.digests()));
   }
 
   /**
@@ -187,10 +184,9 @@ final class PeerProbes {
     return responders.values().stream()
         .filter(one -> Refusals.accepts(own, one.status))
         .filter(one -> !own.hasRing() || !mayBeDuplicate(one.status))
-        .map(
-            one ->
-                ObservedMember.outsider(one.status.roles(), one.status.at(), one.status.uid())
-                    .withReachable(one.detector.isAvailable()))
+        .map(one ->
+            ObservedMember.outsider(one.status.roles(), one.status.at(), one.status.uid())
+                .withReachable(one.detector.isAvailable()))
         .toList();
   }
 

@@ -114,25 +114,23 @@ final class ProcessWatch {
     CompletionStage<Done> ended = connection.second().first();
     connection
         .first()
-        .whenComplete(
-            (open, refusal) -> {
-              if (refusal == null) {
-                port.wasOpen = true;
-                if (port.isClosed) {
-                  after(REOPEN_GRACE_PERIOD, () -> markAliveIfStillConnected(port, ended));
-                }
-              } else if (port.wasOpen && !port.isClosed) {
-                port.isClosed = true;
-                changed.run();
-              }
-            });
-    ended.whenComplete(
-        (done, failure) -> {
-          long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
-          after(
-              millis < RECONNECT_BACKOFF.toMillis() ? RECONNECT_BACKOFF : IMMEDIATE_RECONNECT,
-              () -> connectAgain(port));
+        .whenComplete((open, refusal) -> {
+          if (refusal == null) {
+            port.wasOpen = true;
+            if (port.isClosed) {
+              after(REOPEN_GRACE_PERIOD, () -> markAliveIfStillConnected(port, ended));
+            }
+          } else if (port.wasOpen && !port.isClosed) {
+            port.isClosed = true;
+            changed.run();
+          }
         });
+    ended.whenComplete((done, failure) -> {
+      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
+      after(
+          millis < RECONNECT_BACKOFF.toMillis() ? RECONNECT_BACKOFF : IMMEDIATE_RECONNECT,
+          () -> connectAgain(port));
+    });
   }
 
   private void markAliveIfStillConnected(Port port, CompletionStage<Done> end) {

@@ -140,10 +140,9 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
       Membership.Setup setup,
       ActorRef<Membership.Command> membership,
       ActorRef<RingKeeper.Command> keeper) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new RingBootstrap(context, timers, setup, membership, keeper)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new RingBootstrap(context, timers, setup, membership, keeper)));
   }
 
   private RingBootstrap(

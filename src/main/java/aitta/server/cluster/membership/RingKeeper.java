@@ -187,9 +187,8 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   public static Behavior<Command> create(
       Membership.Setup setup, ActorRef<Membership.Command> membership) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new RingKeeper(context, timers, setup, membership)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new RingKeeper(context, timers, setup, membership)));
   }
 
   private RingKeeper(

@@ -35,18 +35,17 @@ public final class PeerEndpoint {
    * receiver}. It reports the load of the peers that respond to {@code load}.
    */
   public static Behavior<Bundle> create(Consumer<Envelope> receiver, LoadSensor load) {
-    return Behaviors.receive(
-        (context, bundle) -> {
-          Consumer<Envelope> counting =
-              envelope -> {
-                if (envelope.message() instanceof PeerMessage.PeerResponse) {
-                  load.onResponse(bundle.isSenderBusy());
-                }
-                receiver.accept(envelope);
-              };
-          bundle.messages().forEach(bytes -> take(counting, bytes, context.getLog()));
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, bundle) -> {
+      Consumer<Envelope> counting =
+          envelope -> {
+            if (envelope.message() instanceof PeerMessage.PeerResponse) {
+              load.onResponse(bundle.isSenderBusy());
+            }
+            receiver.accept(envelope);
+          };
+      bundle.messages().forEach(bytes -> take(counting, bytes, context.getLog()));
+      return Behaviors.same();
+    });
   }
 
   private static void take(Consumer<Envelope> receiver, Rope message, Logger log) {
@@ -66,22 +65,20 @@ public final class PeerEndpoint {
       Consumer<Envelope> receiver, NodeClock clock, Account storing) {
     Chunks chunks = new Chunks(storing.newPermit(), MAX_UNFINISHED_AGE.toNanos());
     Behavior<Object> reassembly =
-        Behaviors.withTimers(
-            timers -> {
-              timers.startTimerWithFixedDelay(Sweep.INSTANCE, SWEEP_INTERVAL);
-              return Behaviors.receive(
-                  (context, message) -> {
-                    if (message instanceof Chunk chunk) {
-                      Rope whole = chunks.add(chunk, clock.nanos());
-                      if (whole != null) {
-                        take(receiver, whole, context.getLog());
-                      }
-                    } else {
-                      chunks.dropOld(clock.nanos());
-                    }
-                    return Behaviors.same();
-                  });
-            });
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(Sweep.INSTANCE, SWEEP_INTERVAL);
+          return Behaviors.receive((context, message) -> {
+            if (message instanceof Chunk chunk) {
+              Rope whole = chunks.add(chunk, clock.nanos());
+              if (whole != null) {
+                take(receiver, whole, context.getLog());
+              }
+            } else {
+              chunks.dropOld(clock.nanos());
+            }
+            return Behaviors.same();
+          });
+        });
     return reassembly.narrow();
   }
 }

@@ -387,13 +387,12 @@ public final class Peers {
   }
 
   private ActorRef<PeerMessage.PeerResponse> startResponder(NodeId node) {
-    return responders.start(
-        response -> {
-          if (!node.equals(self)) {
-            local.responded(response);
-          }
-          tell(node, response);
-        });
+    return responders.start(response -> {
+      if (!node.equals(self)) {
+        local.responded(response);
+      }
+      tell(node, response);
+    });
   }
 
   private boolean send(NodeId to, Envelope envelope) {

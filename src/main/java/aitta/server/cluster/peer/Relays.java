@@ -145,15 +145,13 @@ public final class Relays implements PeerTransport {
 
   /** Returns the behavior of an actor that periodically probes for relayed paths. */
   public Behavior<?> prober() {
-    return Behaviors.<Tick>withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(Tick.INSTANCE, PROBE_INTERVAL);
-          return Behaviors.receiveMessage(
-              tick -> {
-                probe();
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.<Tick>withTimers(timers -> {
+      timers.startTimerWithFixedDelay(Tick.INSTANCE, PROBE_INTERVAL);
+      return Behaviors.receiveMessage(tick -> {
+        probe();
+        return Behaviors.same();
+      });
+    });
   }
 
   /**

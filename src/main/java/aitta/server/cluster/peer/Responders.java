@@ -37,10 +37,9 @@ public interface Responders {
 
   private static Behavior<PeerMessage.PeerResponse> responder(
       Consumer<PeerMessage.PeerResponse> send) {
-    return Behaviors.receiveMessage(
-        response -> {
-          send.accept(response);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(response -> {
+      send.accept(response);
+      return Behaviors.same();
+    });
   }
 }

@@ -55,11 +55,10 @@ public record BucketUpdate(Map<String, String> changes) {
    */
   public @Nullable BucketProperty fixedIn(String bucket) {
     return BucketProperties.of(bucket, BucketProperties.DEFAULT).changed().entrySet().stream()
-        .filter(
-            one -> {
-              String wanted = changes.get(one.getKey().label());
-              return wanted != null && !wanted.equals(one.getKey().text(one.getValue()));
-            })
+        .filter(one -> {
+          String wanted = changes.get(one.getKey().label());
+          return wanted != null && !wanted.equals(one.getKey().text(one.getValue()));
+        })
         .map(Map.Entry::getKey)
         .findFirst()
         .orElse(null);

@@ -36,16 +36,15 @@ public final class LogLevels {
     gone.removeIf(name -> values.containsKey(RuntimeSetting.LOGGER + name));
     gone.forEach(name -> loggers.getLogger(name).setLevel(BEFORE.remove(name)));
     loggers.getLogger(OWN).setLevel(Level.toLevel(values.get(RuntimeSetting.LOG_LEVEL.key())));
-    values.forEach(
-        (key, level) -> {
-          if (key.startsWith(RuntimeSetting.LOGGER)) {
-            String name = key.substring(RuntimeSetting.LOGGER.length());
-            Logger logger = loggers.getLogger(name);
-            if (!BEFORE.containsKey(name)) { // putIfAbsent would treat a stored null as absent.
-              BEFORE.put(name, logger.getLevel());
-            }
-            logger.setLevel(Level.toLevel(level));
-          }
-        });
+    values.forEach((key, level) -> {
+      if (key.startsWith(RuntimeSetting.LOGGER)) {
+        String name = key.substring(RuntimeSetting.LOGGER.length());
+        Logger logger = loggers.getLogger(name);
+        if (!BEFORE.containsKey(name)) { // putIfAbsent would treat a stored null as absent.
+          BEFORE.put(name, logger.getLevel());
+        }
+        logger.setLevel(Level.toLevel(level));
+      }
+    });
   }
 }

@@ -105,13 +105,12 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   /** Returns, for each partition, the timestamp before which all of its scopes are confirmed. */
   private long[] confirmedBefore() {
     long[] limits = new long[PARTS];
-    scopes.forEach(
-        (scope, entries) -> {
-          Entry mark = entries.get(CONFIRMED);
-          if (mark != null) {
-            limits[partOf(scope)] = Math.max(limits[partOf(scope)], mark.timestamp());
-          }
-        });
+    scopes.forEach((scope, entries) -> {
+      Entry mark = entries.get(CONFIRMED);
+      if (mark != null) {
+        limits[partOf(scope)] = Math.max(limits[partOf(scope)], mark.timestamp());
+      }
+    });
     return limits;
   }
 
@@ -240,18 +239,16 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   SettingsTable withoutDiscardedBy(SettingsTable current) {
     long[] horizons = IntStream.range(0, PARTS).mapToLong(current::horizon).toArray();
     SortedMap<String, SortedMap<String, Entry>> kept = new TreeMap<>();
-    scopes.forEach(
-        (scope, entries) -> {
-          SortedMap<String, Entry> rest = new TreeMap<>(entries);
-          rest.entrySet()
-              .removeIf(
-                  one ->
-                      one.getValue().timestamp() < horizons[partOf(scope)]
-                          && !current.entries(scope).containsKey(one.getKey()));
-          if (!rest.isEmpty()) {
-            kept.put(scope, rest);
-          }
-        });
+    scopes.forEach((scope, entries) -> {
+      SortedMap<String, Entry> rest = new TreeMap<>(entries);
+      rest.entrySet()
+          .removeIf(one ->
+              one.getValue().timestamp() < horizons[partOf(scope)]
+                  && !current.entries(scope).containsKey(one.getKey()));
+      if (!rest.isEmpty()) {
+        kept.put(scope, rest);
+      }
+    });
     return new SettingsTable(kept);
   }
 

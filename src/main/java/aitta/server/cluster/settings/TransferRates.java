@@ -41,11 +41,10 @@ public record TransferRates(
     // A node that fetches data enforces its own configured rate. The node that serves the data only
     // delays its responses while it is busy.
     Rate given =
-        transfers.throttling(
-            () ->
-                Math.max(
-                    settings.bytesPerSecond(RuntimeSetting.HANDOFF_RATE),
-                    settings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)));
+        transfers.throttling(() ->
+            Math.max(
+                settings.bytesPerSecond(RuntimeSetting.HANDOFF_RATE),
+                settings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)));
     ResponseThrottle served =
         new ResponseThrottle(
             given,

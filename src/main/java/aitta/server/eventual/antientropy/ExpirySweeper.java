@@ -65,15 +65,12 @@ public final class ExpirySweeper extends AbstractBehavior<ExpirySweeper.Command>
   public static Behavior<Command> create(
       LocalReplicas replicas, Duration grace, Supplier<OptionalLong> expiredBy, int concurrency) {
     Duration interval = TombstoneCollector.interval(grace);
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(
-                      Sweep.INSTANCE,
-                      interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL);
-                  return new ExpirySweeper(context, replicas, expiredBy, concurrency);
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(
+              Sweep.INSTANCE, interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL);
+          return new ExpirySweeper(context, replicas, expiredBy, concurrency);
+        }));
   }
 
   @Override

@@ -123,13 +123,10 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
       Task task,
       ExchangeRound round,
       ActorRef<Ended> replyTo) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new RangeExchanger(
-                            context, timers, shared, limiter, transfers, task, round, replyTo)
-                        .follow(round.start(), null)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            new RangeExchanger(context, timers, shared, limiter, transfers, task, round, replyTo)
+                .follow(round.start(), null)));
   }
 
   @Override

@@ -247,17 +247,16 @@ final class RecoveryExchanges {
   /** Returns the exchanges that are due now, and marks them as running. */
   List<Attempt> begin(long nowMillis, Predicate<NodeId> reachable) {
     List<Attempt> attempts = new ArrayList<>();
-    replicas.forEach(
-        (range, replica) -> {
-          for (NodeId other : replica.helpers()) {
-            Peer peer = replica.peers.computeIfAbsent(other, node -> new Peer());
-            boolean due = !peer.running && nowMillis >= peer.notBefore;
-            if (due && !replica.isDoneWith(other) && reachable.test(other)) {
-              peer.running = true;
-              attempts.add(new Attempt(range, replica.needs.incarnation(), other));
-            }
-          }
-        });
+    replicas.forEach((range, replica) -> {
+      for (NodeId other : replica.helpers()) {
+        Peer peer = replica.peers.computeIfAbsent(other, node -> new Peer());
+        boolean due = !peer.running && nowMillis >= peer.notBefore;
+        if (due && !replica.isDoneWith(other) && reachable.test(other)) {
+          peer.running = true;
+          attempts.add(new Attempt(range, replica.needs.incarnation(), other));
+        }
+      }
+    });
     return attempts;
   }
 

@@ -131,13 +131,11 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   public static Behavior<Command> create(SharedContext shared, Setup setup) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startSingleTimer(Tick.INSTANCE, SHORT_INTERVAL);
-                  return new RecoverySupervisor(context, timers, shared, setup);
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          timers.startSingleTimer(Tick.INSTANCE, SHORT_INTERVAL);
+          return new RecoverySupervisor(context, timers, shared, setup);
+        }));
   }
 
   @Override
@@ -223,11 +221,10 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
 
   private void confirm(Map<Integer, ReplicaSummary> unverified) {
     verification.retain(unverified.keySet());
-    unverified.forEach(
-        (range, replica) ->
-            verification.add(
-                new RangeIncarnation(range, replica.incarnation(), replica.seqNrToVerify()),
-                owners.othersOf(range)));
+    unverified.forEach((range, replica) ->
+        verification.add(
+            new RangeIncarnation(range, replica.incarnation(), replica.seqNrToVerify()),
+            owners.othersOf(range)));
     settle(unverified);
     open.closeIf(one -> shared.clock().nanos() - one.askedNanos() > RESPONSE_TIMEOUT.toNanos());
     Set<NodeId> waited =
@@ -236,12 +233,11 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
             .collect(Collectors.toCollection(HashSet::new));
     verification
         .pendingRequests(owners::isReachable)
-        .forEach(
-            (node, positions) -> {
-              if (!waited.contains(node) && isDue(node)) {
-                ask(node, positions);
-              }
-            });
+        .forEach((node, positions) -> {
+          if (!waited.contains(node) && isDue(node)) {
+            ask(node, positions);
+          }
+        });
   }
 
   private boolean isDue(NodeId node) {
@@ -298,28 +294,27 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     if (setup.rollbacks().hasFailed()) {
       return; // The node restarts, and then recovers as a copy.
     }
-    unverified.forEach(
-        (range, replica) -> {
-          // A damaged replica in a suspect directory needs no check, because it waits for all
-          // owners.
-          Verdict verdict =
-              mayHaveLostWrites() && !replica.status().lost().isEmpty()
-                  ? Verdict.CONFIRMED
-                  : verification.verdict(range, owners::isReachable);
-          // A replica in a copied data directory must also complete anti-entropy exchanges first.
-          if (verdict == Verdict.CONFIRMED && !setup.copied().getAsBoolean()) {
-            apply(RecoveryProtocol.Verdict.CONFIRMED, range, replica);
-          } else if (verdict == Verdict.DENIED) {
-            getContext()
-                .getLog()
-                .warn(
-                    "range {}: another owner has seen a later state of this node's replica, so the"
-                        + " replica has lost writes and will catch up from the other owners. Check"
-                        + " the disk, unless it was restored from an older copy",
-                    range);
-            apply(RecoveryProtocol.Verdict.DENIED, range, replica);
-          }
-        });
+    unverified.forEach((range, replica) -> {
+      // A damaged replica in a suspect directory needs no check, because it waits for all
+      // owners.
+      Verdict verdict =
+          mayHaveLostWrites() && !replica.status().lost().isEmpty()
+              ? Verdict.CONFIRMED
+              : verification.verdict(range, owners::isReachable);
+      // A replica in a copied data directory must also complete anti-entropy exchanges first.
+      if (verdict == Verdict.CONFIRMED && !setup.copied().getAsBoolean()) {
+        apply(RecoveryProtocol.Verdict.CONFIRMED, range, replica);
+      } else if (verdict == Verdict.DENIED) {
+        getContext()
+            .getLog()
+            .warn(
+                "range {}: another owner has seen a later state of this node's replica, so the"
+                    + " replica has lost writes and will catch up from the other owners. Check"
+                    + " the disk, unless it was restored from an older copy",
+                range);
+        apply(RecoveryProtocol.Verdict.DENIED, range, replica);
+      }
+    });
   }
 
   private void apply(RecoveryProtocol.Verdict verdict, int range, ReplicaSummary replica) {
@@ -366,56 +361,53 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private void catchUp(Map<Integer, ReplicaSummary> catchingUp) {
     catchingUp.entrySet().removeIf(one -> awaitsOperator(one.getKey(), one.getValue()));
     exchanges.retain(catchingUp.keySet());
-    catchingUp.forEach(
-        (range, replica) -> {
-          List<NodeId> others = owners.localFirst(owners.othersOf(range));
-          ReplicaSet set = owners.replicaSet(range);
-          boolean isNewcomer = replica.canVerifyPeer() || replica.predecessor() != null;
-          Optional<NodeId> replaced =
-              setup
-                  .predecessors()
-                  .of(set, replica.incarnation())
-                  .filter(node -> set.isNewOwner(owners.self()) && owners.members().contains(node));
-          if (mustMergeOutdated(range, replica)) {
-            List<NodeId> reachable = others.stream().filter(owners::isReachable).toList();
-            exchanges.add(range, replica.incarnation(), reachable, null);
-          } else if (isAccepted(range, replica.incarnation())) {
-            List<NodeId> survivors =
-                owners.otherMembers().stream().filter(owners::isReachable).toList();
-            exchanges.addAccepted(range, replica.incarnation(), survivors);
-          } else if (replica.recovery() == RecoveryState.UNVERIFIED) {
-            exchanges.addCopied(range, replica.incarnation(), others);
-          } else if (set.n() == 1 && replaced.isEmpty()) {
-            exchanges.addSoleOwner(range, replica.incarnation(), owners.otherMembers());
-          } else if (setup.copied().getAsBoolean() && set.isNewOwner(owners.self())) {
-            exchanges.addCopiedNewOwner(
-                range, replica.incarnation(), others, replica.predecessor());
-          } else if (!isNewcomer && set.hasShrunkToEven()) {
-            List<NodeId> previous =
-                set.before().stream().filter(owners.otherMembers()::contains).toList();
-            exchanges.addAfterShrinking(range, replica.incarnation(), others, previous);
-          } else {
-            NodeId predecessor = replaced.orElse(replica.predecessor());
-            exchanges.add(range, replica.incarnation(), others, predecessor);
-          }
-        });
-    catchingUp.forEach(
-        (range, replica) -> {
-          boolean isVerified =
-              replica.recovery() == RecoveryState.CATCHING_UP
-                  || verification.verdict(range, owners::isReachable) == Verdict.CONFIRMED;
-          if (mustMergeOutdated(range, replica)) {
-            if (exchanges.hasGathered(range)) {
-              replicas.send(range, new MergeOutdated(replica.incarnation(), withoutQuorum(range)));
-            }
-          } else if (isAccepted(range, replica.incarnation()) && exchanges.hasCaughtUp(range)) {
-            apply(RecoveryProtocol.Verdict.LOSS_ACCEPTED, range, replica);
-          } else if (isVerified && exchanges.hasCaughtUp(range)) {
-            apply(RecoveryProtocol.Verdict.CAUGHT_UP, range, replica);
-          } else if (replica.recovery() == RecoveryState.CATCHING_UP && hasGathered(range)) {
-            replicas.send(range, new Gathered(replica.incarnation(), withoutQuorum(range)));
-          }
-        });
+    catchingUp.forEach((range, replica) -> {
+      List<NodeId> others = owners.localFirst(owners.othersOf(range));
+      ReplicaSet set = owners.replicaSet(range);
+      boolean isNewcomer = replica.canVerifyPeer() || replica.predecessor() != null;
+      Optional<NodeId> replaced =
+          setup
+              .predecessors()
+              .of(set, replica.incarnation())
+              .filter(node -> set.isNewOwner(owners.self()) && owners.members().contains(node));
+      if (mustMergeOutdated(range, replica)) {
+        List<NodeId> reachable = others.stream().filter(owners::isReachable).toList();
+        exchanges.add(range, replica.incarnation(), reachable, null);
+      } else if (isAccepted(range, replica.incarnation())) {
+        List<NodeId> survivors =
+            owners.otherMembers().stream().filter(owners::isReachable).toList();
+        exchanges.addAccepted(range, replica.incarnation(), survivors);
+      } else if (replica.recovery() == RecoveryState.UNVERIFIED) {
+        exchanges.addCopied(range, replica.incarnation(), others);
+      } else if (set.n() == 1 && replaced.isEmpty()) {
+        exchanges.addSoleOwner(range, replica.incarnation(), owners.otherMembers());
+      } else if (setup.copied().getAsBoolean() && set.isNewOwner(owners.self())) {
+        exchanges.addCopiedNewOwner(range, replica.incarnation(), others, replica.predecessor());
+      } else if (!isNewcomer && set.hasShrunkToEven()) {
+        List<NodeId> previous =
+            set.before().stream().filter(owners.otherMembers()::contains).toList();
+        exchanges.addAfterShrinking(range, replica.incarnation(), others, previous);
+      } else {
+        NodeId predecessor = replaced.orElse(replica.predecessor());
+        exchanges.add(range, replica.incarnation(), others, predecessor);
+      }
+    });
+    catchingUp.forEach((range, replica) -> {
+      boolean isVerified =
+          replica.recovery() == RecoveryState.CATCHING_UP
+              || verification.verdict(range, owners::isReachable) == Verdict.CONFIRMED;
+      if (mustMergeOutdated(range, replica)) {
+        if (exchanges.hasGathered(range)) {
+          replicas.send(range, new MergeOutdated(replica.incarnation(), withoutQuorum(range)));
+        }
+      } else if (isAccepted(range, replica.incarnation()) && exchanges.hasCaughtUp(range)) {
+        apply(RecoveryProtocol.Verdict.LOSS_ACCEPTED, range, replica);
+      } else if (isVerified && exchanges.hasCaughtUp(range)) {
+        apply(RecoveryProtocol.Verdict.CAUGHT_UP, range, replica);
+      } else if (replica.recovery() == RecoveryState.CATCHING_UP && hasGathered(range)) {
+        replicas.send(range, new Gathered(replica.incarnation(), withoutQuorum(range)));
+      }
+    });
     for (Attempt attempt : exchanges.begin(millis(), owners::isReachable)) {
       Task task = new Task(attempt.range(), attempt.peer(), true, mustSalvage(attempt));
       attempts.put(task, attempt);

@@ -136,13 +136,11 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
   }
 
   public static Behavior<Command> create(SharedContext shared, Setup setup) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(CheckStewards.INSTANCE, setup.interval());
-                  return new RepairScheduler(context, shared, setup);
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(CheckStewards.INSTANCE, setup.interval());
+          return new RepairScheduler(context, shared, setup);
+        }));
   }
 
   /**

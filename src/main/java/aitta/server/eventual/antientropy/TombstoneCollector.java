@@ -154,11 +154,9 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
 
   public static Behavior<Command> create(
       SharedContext shared, LocalReplicas replicas, TombstoneSettings settings, Backlog backlog) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new TombstoneCollector(context, timers, shared, replicas, settings, backlog)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            new TombstoneCollector(context, timers, shared, replicas, settings, backlog)));
   }
 
   /**

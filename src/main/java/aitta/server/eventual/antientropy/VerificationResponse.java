@@ -57,11 +57,10 @@ public record VerificationResponse(int[] confirmed, int[] denied, int[] rolledBa
   private static boolean knows(LocalReplicas replicas, RangeIncarnation position) {
     return replicas
         .of(position.range())
-        .filter(
-            own ->
-                own.recovery() != RecoveryState.CATCHING_UP
-                    || own.canVerifyPeer()
-                    || own.lacksAtMostKeys())
+        .filter(own ->
+            own.recovery() != RecoveryState.CATCHING_UP
+                || own.canVerifyPeer()
+                || own.lacksAtMostKeys())
         .isPresent();
   }
 

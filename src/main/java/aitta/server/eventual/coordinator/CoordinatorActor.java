@@ -52,9 +52,8 @@ public final class CoordinatorActor extends RequestActor {
   }
 
   public static Behavior<Command> create(Setup setup, CoordinatorContext shared) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new CoordinatorActor(context, timers, setup, shared)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new CoordinatorActor(context, timers, setup, shared)));
   }
 
   @Override

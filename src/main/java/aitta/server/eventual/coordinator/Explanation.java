@@ -42,21 +42,19 @@ public final class Explanation {
     // Owners are asked for hints too, because an owner may hold hints for the other owners.
     Stream.concat(route.owners().stream(), route.fallbacks().stream())
         .filter(route.reachable()::contains)
-        .forEach(
-            node ->
-                answers.add(
-                    peers
-                        .request(
-                            node,
-                            id -> new EventualMessage.FetchHint(id, key, route.owners(), true),
-                            timeoutMillis)
-                        .thenApply(reply -> replica(node, false, reply))));
+        .forEach(node ->
+            answers.add(
+                peers
+                    .request(
+                        node,
+                        id -> new EventualMessage.FetchHint(id, key, route.owners(), true),
+                        timeoutMillis)
+                    .thenApply(reply -> replica(node, false, reply))));
     return Stages.all(answers)
-        .thenApply(
-            all ->
-                all.stream()
-                    .filter(one -> one.owner() || !route.isOwner(one.node()) || hasVersions(one))
-                    .toList());
+        .thenApply(all ->
+            all.stream()
+                .filter(one -> one.owner() || !route.isOwner(one.node()) || hasVersions(one))
+                .toList());
   }
 
   private static ExplainedReplica replica(

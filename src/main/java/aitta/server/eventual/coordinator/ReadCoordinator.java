@@ -190,13 +190,12 @@ final class ReadCoordinator implements Coordinator {
       return refuseForLackOfMemory();
     }
     long least = shared.hedgeAfterMin().toNanos();
-    askedNanos.forEach(
-        (node, asked) -> {
-          // A node that has had less time than this to respond is not recorded as slow.
-          if (now - asked >= least) {
-            shared.health().silent(node, now);
-          }
-        });
+    askedNanos.forEach((node, asked) -> {
+      // A node that has had less time than this to respond is not recorded as slow.
+      if (now - asked >= least) {
+        shared.health().silent(node, now);
+      }
+    });
     if (now - running.deadlineNanos() >= 0) {
       round.late();
     } else {

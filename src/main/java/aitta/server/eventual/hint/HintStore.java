@@ -214,10 +214,8 @@ public final class HintStore
 
   static Behavior<Command> create(TableId table, HintSetup setup, ActorRef<Report> parent) {
     return EventSourcedTable.supervise(
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> new HintStore(context, timers, table, setup, parent))));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers -> new HintStore(context, timers, table, setup, parent))));
   }
 
   private HintStore(
@@ -330,12 +328,11 @@ public final class HintStore
    */
   private void dropOutdated(HintRows all) {
     long before = pending.hintCount();
-    all.forEach(
-        (id, hint) -> {
-          if (setup.outdated().includes(hint, setup.clock())) {
-            pending.delete(id, hint, hint.siblings().digest());
-          }
-        });
+    all.forEach((id, hint) -> {
+      if (setup.outdated().includes(hint, setup.clock())) {
+        pending.delete(id, hint, hint.siblings().digest());
+      }
+    });
     if (pending.hintCount() < before) {
       context
           .getLog()

@@ -136,10 +136,8 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
    *     are damaged leftovers of release 1.1.0
    */
   public static Behavior<Command> create(HintSetup setup, Supplier<List<TableId>> tables) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new HintedHandoff(context, timers, setup, tables.get())));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new HintedHandoff(context, timers, setup, tables.get())));
   }
 
   /** Sends {@link FindLive} from outside an actor. The result is true if no response arrives. */
@@ -353,16 +351,15 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
    * Called once per delivery interval.
    */
   private void deliver(Map<NodeId, Long> counts) {
-    counts.forEach(
-        (target, count) -> {
-          if (setup.targets().isMember(target)) {
-            departed.remove(target);
-          } else if (departed.add(target)) {
-            String text =
-                "{} hints are for node {}, which has left the ring; delivering them to the current owners instead";
-            getContext().getLog().info(text, count, target);
-          }
-        });
+    counts.forEach((target, count) -> {
+      if (setup.targets().isMember(target)) {
+        departed.remove(target);
+      } else if (departed.add(target)) {
+        String text =
+            "{} hints are for node {}, which has left the ring; delivering them to the current owners instead";
+        getContext().getLog().info(text, count, target);
+      }
+    });
     deliveries.values().forEach(HintDelivery::tryAgain);
     startPasses(counts.keySet());
     // A hint that was sent twice may still have an outstanding request.
@@ -548,14 +545,13 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     RowStore disk = setup.disk().store();
     TableMark mark = disk.mark(table).orElse(TableMark.NONE);
     long[] bytes = {0};
-    rows.forEach(
-        (id, hint) -> {
-          if (setup.outdated().includes(hint, setup.clock())) {
-            disk.repair(table, mark, List.of(RowChange.delete(id.row())));
-          } else {
-            bytes[0] += hint.sizeBound();
-          }
-        });
+    rows.forEach((id, hint) -> {
+      if (setup.outdated().includes(hint, setup.clock())) {
+        disk.repair(table, mark, List.of(RowChange.delete(id.row())));
+      } else {
+        bytes[0] += hint.sizeBound();
+      }
+    });
     byte[] note = HintStoreSerializer.encodeState(new HintStore.State(bytes[0]));
     disk.repair(table, new TableMark(Math.max(mark.seqNr(), seqNr), note), List.of());
   }

@@ -74,12 +74,11 @@ public final class SavedHints {
    */
   public <E extends Exception> void visit(int range, Visitor<E> visitor) throws E {
     if (indexBytes[range] > maxIndexBytes) {
-      this.<E>search(
-          (found, hint) -> {
-            if (found == range) {
-              visit(hint, visitor);
-            }
-          });
+      this.<E>search((found, hint) -> {
+        if (found == range) {
+          visit(hint, visitor);
+        }
+      });
     } else if (indexBytes[range] > 0) {
       if (!index.containsKey(range)) {
         indexFrom(range);
@@ -100,13 +99,12 @@ public final class SavedHints {
       }
       index.put(range, new ArrayList<>());
     }
-    search(
-        (range, hint) -> {
-          List<Location> hints = index.get(range);
-          if (hints != null) {
-            hints.add(hint);
-          }
-        });
+    search((range, hint) -> {
+      List<Location> hints = index.get(range);
+      if (hints != null) {
+        hints.add(hint);
+      }
+    });
   }
 
   private static <E extends Exception> void visit(Location at, Visitor<E> visitor) throws E {

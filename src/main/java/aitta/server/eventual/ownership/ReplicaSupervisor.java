@@ -153,13 +153,11 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   }
 
   public static Behavior<Command> create(SharedContext shared, Setup setup) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
-                  return new ReplicaSupervisor(context, timers, shared, setup);
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
+          return new ReplicaSupervisor(context, timers, shared, setup);
+        }));
   }
 
   @Override
@@ -466,13 +464,12 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
 
   private void publish() {
     List<RangeTransfer> transfers = new ArrayList<>();
-    nonOwnerReplicas.forEach(
-        (range, nonOwner) -> {
-          Progress one = progress.get(range);
-          if (nonOwner.isPending() && one != null) {
-            transfers.add(transfer(range, one));
-          }
-        });
+    nonOwnerReplicas.forEach((range, nonOwner) -> {
+      Progress one = progress.get(range);
+      if (nonOwner.isPending() && one != null) {
+        transfers.add(transfer(range, one));
+      }
+    });
     setup.published().accept(List.copyOf(transfers));
   }
 

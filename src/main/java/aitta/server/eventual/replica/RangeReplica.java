@@ -859,11 +859,9 @@ public final class RangeReplica
       ReplicaSetup setup,
       ActorRef<Report> parent) {
     return EventSourcedTable.supervise(
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new RangeReplica(context, timers, table, origin, cache, setup, parent))));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(
+                timers -> new RangeReplica(context, timers, table, origin, cache, setup, parent))));
   }
 
   @SuppressWarnings("NullAway.Init") // Pekko handles no command before the recovery has completed.

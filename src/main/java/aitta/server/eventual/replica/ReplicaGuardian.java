@@ -159,10 +159,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     // Create this object outside the behavior, so that an actor restart cannot bring a replaced
     // table back into use.
     List<TableId> kept = new ArrayList<>(tables);
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new ReplicaGuardian(context, timers, kept, fresh, setup)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new ReplicaGuardian(context, timers, kept, fresh, setup)));
   }
 
   private ReplicaGuardian(

@@ -23,13 +23,12 @@ public final class ClientTls {
   public static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> layer(
       Supplier<SSLEngine> engines, ClientConnection client) {
     Flow<SslTlsInbound, SslTlsInbound, NotUsed> decrypted =
-        Flow.fromFunction(
-            input -> {
-              if (input instanceof SessionBytes plain && !plain.bytes().isEmpty()) {
-                client.onRequestBytes();
-              }
-              return input;
-            });
+        Flow.fromFunction(input -> {
+          if (input instanceof SessionBytes plain && !plain.bytes().isEmpty()) {
+            client.onRequestBytes();
+          }
+          return input;
+        });
     return BidiFlow.fromFlows(Flow.of(SslTlsOutbound.class), decrypted)
         .atop(
             TLS.create(

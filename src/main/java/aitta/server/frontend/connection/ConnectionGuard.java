@@ -79,11 +79,10 @@ final class ConnectionGuard extends GraphStage<FlowShape<ByteString, ByteString>
     public void preStart() {
       setKeepGoing(true);
       StageActor self =
-          getStageActor(
-              received -> {
-                onSocketEvent(received._2());
-                return BoxedUnit.UNIT;
-              });
+          getStageActor(received -> {
+            onSocketEvent(received._2());
+            return BoxedUnit.UNIT;
+          });
       self.watch(socket);
       send(TcpMessage.register(self.ref(), /* keepOpenOnPeerClosed= */ true, false));
       AsyncCallback<Runnable> inStage = createAsyncCallback(Runnable::run);

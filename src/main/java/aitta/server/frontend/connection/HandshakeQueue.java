@@ -59,9 +59,8 @@ public final class HandshakeQueue implements ClientPort.Protocol {
             .firstInput
             .thenApply(any -> true)
             .completeOnTimeout(false, maxWait.toNanos(), TimeUnit.NANOSECONDS)
-            .thenCompose(
-                hasInput ->
-                    hasInput ? awaitPermit(client) : CompletableFuture.completedFuture(null))
+            .thenCompose(hasInput ->
+                hasInput ? awaitPermit(client) : CompletableFuture.completedFuture(null))
             .thenApply(any -> client.isOpen() ? start(client) : CLOSED));
   }
 
@@ -79,18 +78,17 @@ public final class HandshakeQueue implements ClientPort.Protocol {
     grantPermits();
     return permit
         .completeOnTimeout(false, maxWait.toNanos(), TimeUnit.NANOSECONDS)
-        .thenAccept(
-            isGranted -> {
-              client.answered();
-              if (isGranted) {
-                client
-                    .firstOutput
-                    .completeOnTimeout(null, maxHold.toNanos(), TimeUnit.NANOSECONDS)
-                    .thenRun(this::release);
-              } else {
-                remove(permit);
-              }
-            });
+        .thenAccept(isGranted -> {
+          client.answered();
+          if (isGranted) {
+            client
+                .firstOutput
+                .completeOnTimeout(null, maxHold.toNanos(), TimeUnit.NANOSECONDS)
+                .thenRun(this::release);
+          } else {
+            remove(permit);
+          }
+        });
   }
 
   /** Returns the number of connections that wait for a permit. */

@@ -155,30 +155,28 @@ abstract class ApiDirectives extends AllDirectives {
 
   private Route endpoint(
       RequestKind kind, RequiredAccess access, @Nullable String encodedBucket, Handler handler) {
-    return respondWith(
-        call -> {
-          call.countAs(kind);
-          guard.admit(call, access, encodedBucket);
-          if (!call.method().equals("PUT") && !call.method().equals("POST")) {
-            BodyReader.expectNone(call);
-          }
-          return handler.handle(call);
-        });
+    return respondWith(call -> {
+      call.countAs(kind);
+      guard.admit(call, access, encodedBucket);
+      if (!call.method().equals("PUT") && !call.method().equals("POST")) {
+        BodyReader.expectNone(call);
+      }
+      return handler.handle(call);
+    });
   }
 
   private Route respondWith(Handler handler) {
-    return handle(
-        request -> {
-          try {
-            ApiCall call = call(request);
-            if (call.cluster() != null) {
-              checkCluster(call.cluster());
-            }
-            return handler.handle(call);
-          } catch (Refusal refusal) {
-            return CompletableFuture.completedFuture(Problems.response(refusal));
-          }
-        });
+    return handle(request -> {
+      try {
+        ApiCall call = call(request);
+        if (call.cluster() != null) {
+          checkCluster(call.cluster());
+        }
+        return handler.handle(call);
+      } catch (Refusal refusal) {
+        return CompletableFuture.completedFuture(Problems.response(refusal));
+      }
+    });
   }
 
   /** Runs before the access check, because a client does not try another node after a 401. */
@@ -200,14 +198,13 @@ abstract class ApiDirectives extends AllDirectives {
    */
   private Route otherMethod(List<MethodRejection> rejections) {
     List<String> methods = rejections.stream().map(one -> one.supported().value()).toList();
-    return respondWith(
-        call -> {
-          guard.admitAnyToken(call);
-          if (call.method().equals("OPTIONS")) {
-            return optionsResponse(methods);
-          }
-          throw Problems.methodNotAllowed(call.method(), allowHeader(methods));
-        });
+    return respondWith(call -> {
+      guard.admitAnyToken(call);
+      if (call.method().equals("OPTIONS")) {
+        return optionsResponse(methods);
+      }
+      throw Problems.methodNotAllowed(call.method(), allowHeader(methods));
+    });
   }
 
   private CompletionStage<HttpResponse> unknownPath(ApiCall call) throws Refusal {

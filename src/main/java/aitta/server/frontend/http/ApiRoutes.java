@@ -296,10 +296,8 @@ final class ApiRoutes extends ApiDirectives {
             () ->
                 concat(
                     getOrHead(() -> withToken(CLUSTER, call -> members.okToStop(call, id))),
-                    post(
-                        () ->
-                            asAdminEvenIfNotReady(
-                                withoutBody(call -> members.reserveStop(call, id)))),
+                    post(() ->
+                        asAdminEvenIfNotReady(withoutBody(call -> members.reserveStop(call, id)))),
                     delete(() -> asAdmin(call -> members.cancelStop(call, id))))),
         path("leave", () -> post(() -> asAdmin(withoutBody(call -> members.leave(call, id))))),
         path(

@@ -110,15 +110,9 @@ public final class HttpServer {
             new InetSocketAddress(settings.host(), settings.port()),
             limits(settings.maxConnections(), settings, admission),
             layers.around(handlers.api()))
-        .thenApply(
-            port ->
-                new HttpServer(
-                    system,
-                    handlers,
-                    memory,
-                    port,
-                    management,
-                    settings.timeLimits().shutdownFlush()));
+        .thenApply(port ->
+            new HttpServer(
+                system, handlers, memory, port, management, settings.timeLimits().shutdownFlush()));
   }
 
   /**
@@ -131,11 +125,10 @@ public final class HttpServer {
   public CompletionStage<ClientPort> bindManagement(int port) {
     return management
         .apply(port)
-        .thenApply(
-            bound -> {
-              managementConnections = bound.statistics();
-              return bound;
-            });
+        .thenApply(bound -> {
+          managementConnections = bound.statistics();
+          return bound;
+        });
   }
 
   /**

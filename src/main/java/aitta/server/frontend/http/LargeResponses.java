@@ -65,11 +65,10 @@ final class LargeResponses {
     call.client().whenClosed(release);
     Source<ByteString, NotUsed> parts =
         Source.from(parts(bytes))
-            .watchTermination(
-                (nothing, sent) -> {
-                  sent.whenComplete((done, failure) -> call.client().runCloseActionNow(release));
-                  return nothing;
-                });
+            .watchTermination((nothing, sent) -> {
+              sent.whenComplete((done, failure) -> call.client().runCloseActionNow(release));
+              return nothing;
+            });
     return response.withEntity(HttpEntities.create(strict.getContentType(), bytes.size(), parts));
   }
 

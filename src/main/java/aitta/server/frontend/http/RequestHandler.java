@@ -119,33 +119,31 @@ final class RequestHandler {
     CompletionStage<HttpResponse> answer = start(call);
     if (!request.entity().isStrict()) {
       answer =
-          answer.thenCompose(
-              routed -> {
-                // Release the admission slot first, because the rest of the body may never
-                // arrive.
-                call.releaseSlot();
-                return bodies.drainUnread(call, routed);
-              });
+          answer.thenCompose(routed -> {
+            // Release the admission slot first, because the rest of the body may never
+            // arrive.
+            call.releaseSlot();
+            return bodies.drainUnread(call, routed);
+          });
     }
     CompletableFuture<HttpResponse> routed = answer.toCompletableFuture();
     open.put(routed, call);
-    return routed.thenApply(
-        response -> {
-          if (closing) {
-            lastResponses.incrementAndGet();
-            client.whenClosed(lastResponses::decrementAndGet);
-          }
-          open.remove(routed);
-          AdmissionQueue.Slot slot = call.slot();
-          if (slot != null && response.status().intValue() < 429) {
-            slot.succeeded();
-            // A 304 or a byte range is small, but the whole value was read for it.
-            slot.charge(Math.max(sizeOf(response), call.responseMemory().bytes()));
-          }
-          client.answered();
-          call.releaseSlot();
-          return call.withEndOfAuthorization(leave(call, response, begunNanos));
-        });
+    return routed.thenApply(response -> {
+      if (closing) {
+        lastResponses.incrementAndGet();
+        client.whenClosed(lastResponses::decrementAndGet);
+      }
+      open.remove(routed);
+      AdmissionQueue.Slot slot = call.slot();
+      if (slot != null && response.status().intValue() < 429) {
+        slot.succeeded();
+        // A 304 or a byte range is small, but the whole value was read for it.
+        slot.charge(Math.max(sizeOf(response), call.responseMemory().bytes()));
+      }
+      client.answered();
+      call.releaseSlot();
+      return call.withEndOfAuthorization(leave(call, response, begunNanos));
+    });
   }
 
   /**
@@ -170,11 +168,10 @@ final class RequestHandler {
     return slot == null
         ? respond.get()
         : slot.thenCompose(any -> respond.get())
-            .whenComplete(
-                (response, failure) -> {
-                  slot.charge(failure == null ? sizeOf(response) : 0);
-                  slot.leave();
-                });
+            .whenComplete((response, failure) -> {
+              slot.charge(failure == null ? sizeOf(response) : 0);
+              slot.leave();
+            });
   }
 
   private static long sizeOf(HttpResponse response) {
@@ -270,11 +267,10 @@ final class RequestHandler {
     response.entity().getContentLengthOption().ifPresent(sent);
     return response.entity().isChunked()
         ? response.transformEntityDataBytes(
-            Flow.fromFunction(
-                bytes -> {
-                  sent.accept(bytes.size());
-                  return bytes;
-                }))
+            Flow.fromFunction(bytes -> {
+              sent.accept(bytes.size());
+              return bytes;
+            }))
         : response;
   }
 

@@ -98,14 +98,13 @@ final class ChannelCommands {
     subscriptions.reserve(topics);
     return channels
         .expect(topics)
-        .thenApply(
-            done ->
-                out -> {
-                  for (PubSubTopic topic : topics) {
-                    subscriptions.add(channels, topic);
-                    confirm(call, subscriptions, kind, topic.bytes(), out);
-                  }
-                });
+        .thenApply(done ->
+            out -> {
+              for (PubSubTopic topic : topics) {
+                subscriptions.add(channels, topic);
+                confirm(call, subscriptions, kind, topic.bytes(), out);
+              }
+            });
   }
 
   private static CompletionStage<Reply> unsubscribe(Invocation call, Kind kind) {
@@ -171,11 +170,10 @@ final class ChannelCommands {
     boolean isEverywhere = !call.session().isClusterPort();
     return call.channels()
         .find(call.session().bucket(), kind, names, pattern, isEverywhere)
-        .thenApply(
-            found ->
-                kind == Kind.PATTERN
-                    ? Reply.of(found.size())
-                    : Reply.all(isOfNames ? counts(names, found) : names(found)));
+        .thenApply(found ->
+            kind == Kind.PATTERN
+                ? Reply.of(found.size())
+                : Reply.all(isOfNames ? counts(names, found) : names(found)));
   }
 
   private static String text(byte[] name) {

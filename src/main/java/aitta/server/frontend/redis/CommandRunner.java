@@ -142,19 +142,16 @@ record CommandRunner(
     session.begins(command, begunNanos);
     Invocation call = new Invocation(session, loan, arguments, pipeline);
     return run(call, command, loan)
-        .thenApply(
-            reply -> {
-              long nanos = call.hasWaited() ? -1 : System.nanoTime() - begunNanos;
-              traffic.ended(command, reply, nanos);
-              CommandActivity.ended(call, command, reply, nanos);
-              if (reply instanceof Reply.Error error
-                  && error.isFailure()
-                  && call.isOnDeposedMaster()) {
-                // Another Sentinel may have sent the client here before it noticed the failure.
-                session.end();
-              }
-              return reply;
-            });
+        .thenApply(reply -> {
+          long nanos = call.hasWaited() ? -1 : System.nanoTime() - begunNanos;
+          traffic.ended(command, reply, nanos);
+          CommandActivity.ended(call, command, reply, nanos);
+          if (reply instanceof Reply.Error error && error.isFailure() && call.isOnDeposedMaster()) {
+            // Another Sentinel may have sent the client here before it noticed the failure.
+            session.end();
+          }
+          return reply;
+        });
   }
 
   private CompletionStage<Reply> run(
@@ -208,18 +205,17 @@ record CommandRunner(
   private <T> CompletionStage<T> attempt(
       Invocation call, Supplier<CompletionStage<T>> work, long untilNanos, long pauseMillis) {
     return Stages.start(work)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = Stages.cause(failure);
-              long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
-              return next - untilNanos < 0 && isRetryable(call, cause)
-                  ? CompletableFuture.supplyAsync(
-                          () -> attempt(call, work, untilNanos, 2 * pauseMillis),
-                          CompletableFuture.delayedExecutor(
-                              pauseMillis, TimeUnit.MILLISECONDS, executor))
-                      .thenCompose(again -> again)
-                  : CompletableFuture.failedStage(cause);
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = Stages.cause(failure);
+          long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+          return next - untilNanos < 0 && isRetryable(call, cause)
+              ? CompletableFuture.supplyAsync(
+                      () -> attempt(call, work, untilNanos, 2 * pauseMillis),
+                      CompletableFuture.delayedExecutor(
+                          pauseMillis, TimeUnit.MILLISECONDS, executor))
+                  .thenCompose(again -> again)
+              : CompletableFuture.failedStage(cause);
+        });
   }
 
   /**
@@ -282,25 +278,23 @@ record CommandRunner(
     if (slot.isExpiredOnEntry()) {
       call.session().expire();
     }
-    return slot.thenCompose(
-        mayRun -> {
-          if (!mayRun) {
-            return drop(isRead, slot.refusal());
-          }
-          call.holdSlot(slot);
-          return Stages.start(
-                  () -> {
-                    call.session().readmit();
-                    return work.get();
-                  })
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure == null && !call.hasWaited()) {
-                      slot.succeeded();
-                    }
-                    call.releaseSlot();
-                  });
-        });
+    return slot.thenCompose(mayRun -> {
+      if (!mayRun) {
+        return drop(isRead, slot.refusal());
+      }
+      call.holdSlot(slot);
+      return Stages.start(
+              () -> {
+                call.session().readmit();
+                return work.get();
+              })
+          .whenComplete((done, failure) -> {
+            if (failure == null && !call.hasWaited()) {
+              slot.succeeded();
+            }
+            call.releaseSlot();
+          });
+    });
   }
 
   private <T> CompletionStage<T> drop(boolean isRead, AdmissionRefusal cause) {

@@ -138,12 +138,9 @@ public final class CommandStatistics {
    */
   List<String> errorLines(boolean showsScriptCodes) {
     Map<String, Long> shown = new TreeMap<>();
-    byCode.forEach(
-        (code, count) ->
-            shown.merge(
-                showsScriptCodes || OWN_CODES.contains(code) ? code : "ERR",
-                count.sum(),
-                Long::sum));
+    byCode.forEach((code, count) ->
+        shown.merge(
+            showsScriptCodes || OWN_CODES.contains(code) ? code : "ERR", count.sum(), Long::sum));
     return shown.entrySet().stream()
         .map(code -> "errorstat_" + code.getKey() + ":count=" + code.getValue())
         .toList();

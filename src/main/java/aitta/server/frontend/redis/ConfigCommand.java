@@ -70,12 +70,11 @@ final class ConfigCommand {
     for (int i = 2; i < call.size(); i++) {
       Glob pattern =
           new Glob(call.text(i).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
-      all.forEach(
-          (name, value) -> {
-            if (pattern.matches(name.getBytes(StandardCharsets.UTF_8))) {
-              found.put(name, Reply.of(value));
-            }
-          });
+      all.forEach((name, value) -> {
+        if (pattern.matches(name.getBytes(StandardCharsets.UTF_8))) {
+          found.put(name, Reply.of(value));
+        }
+      });
     }
     return Reply.map(found);
   }

@@ -81,14 +81,13 @@ final class DataRequests {
     }
     byte[] from = call.bytes(1);
     return call.ask(session.bucket(), from, true, List.of(ascii("DUMP"), from))
-        .thenCompose(
-            dump -> {
-              byte[] object = dump.bulk();
-              return object == null
-                  ? Reply.of(0).now()
-                  : call.ask(session.bucket(), from, true, List.of(ascii("PEXPIRETIME"), from))
-                      .thenCompose(ends -> restore(call, bucket, object, ends.number(), options));
-            });
+        .thenCompose(dump -> {
+          byte[] object = dump.bulk();
+          return object == null
+              ? Reply.of(0).now()
+              : call.ask(session.bucket(), from, true, List.of(ascii("PEXPIRETIME"), from))
+                  .thenCompose(ends -> restore(call, bucket, object, ends.number(), options));
+        });
   }
 
   private static CompletionStage<Reply> restore(
@@ -104,10 +103,9 @@ final class DataRequests {
       restore.add(ascii("REPLACE"));
     }
     return call.ask(bucket, to, false, call.request(List.of(restore)))
-        .thenApply(
-            reply -> {
-              boolean isThere = new String(reply, StandardCharsets.UTF_8).startsWith("-BUSYKEY");
-              return isThere ? Reply.of(0) : reply[0] == '-' ? Reply.encoded(reply) : Reply.of(1);
-            });
+        .thenApply(reply -> {
+          boolean isThere = new String(reply, StandardCharsets.UTF_8).startsWith("-BUSYKEY");
+          return isThere ? Reply.of(0) : reply[0] == '-' ? Reply.encoded(reply) : Reply.of(1);
+        });
   }
 }

@@ -298,14 +298,12 @@ final class Invocation extends Arguments {
   CompletionStage<EncodedReply> ask(
       String bucket, byte[] routingKey, boolean isRead, List<byte[]> command) {
     return ask(bucket, routingKey, isRead, request(bucket, 2, List.of(command)))
-        .thenApply(
-            reply -> {
-              if (reply[0] == '-') {
-                throw new RedisError(
-                    new String(reply, 1, reply.length - 3, StandardCharsets.UTF_8));
-              }
-              return new EncodedReply(reply);
-            });
+        .thenApply(reply -> {
+          if (reply[0] == '-') {
+            throw new RedisError(new String(reply, 1, reply.length - 3, StandardCharsets.UTF_8));
+          }
+          return new EncodedReply(reply);
+        });
   }
 
   /**
@@ -357,11 +355,10 @@ final class Invocation extends Arguments {
     waiterSlot.whenDisplaced(() -> session.blockingState().end(BlockingState.Reason.DISPLACED));
     session.wake();
     return answer
-        .whenComplete(
-            (reply, failure) -> {
-              waiterSlot.release();
-              session.blockingState().end();
-            })
+        .whenComplete((reply, failure) -> {
+          waiterSlot.release();
+          session.blockingState().end();
+        })
         .handle(this::replyAfterWaiting);
   }
 

@@ -58,11 +58,10 @@ final class KeyspaceRequests {
     for (int i = 0; i < items.size(); i += AT_ONCE) {
       List<T> next = items.subList(i, Math.min(items.size(), i + AT_ONCE));
       results =
-          results.thenCompose(
-              earlier -> {
-                next.forEach(item -> started.add(step.apply(item).toCompletableFuture()));
-                return Stages.all(started);
-              });
+          results.thenCompose(earlier -> {
+            next.forEach(item -> started.add(step.apply(item).toCompletableFuture()));
+            return Stages.all(started);
+          });
     }
     return results;
   }
@@ -128,18 +127,17 @@ final class KeyspaceRequests {
     }
     List<byte[]> command = List.of(ascii("DBSIZE"), ascii("WITHEXPIRES"));
     return inOwnRanges(call, key -> call.ask(bucket, key, true, command))
-        .thenApply(
-            replies -> {
-              long keys = 0;
-              long expiring = 0;
-              for (EncodedReply reply : replies) {
-                reply.number(); // Skip the length of the array.
-                keys += reply.number();
-                expiring += reply.number();
-              }
-              int number = databases(call.session()).indexOf(bucket);
-              return keys == 0 ? "" : "db" + number + ":keys=" + keys + ",expires=" + expiring;
-            });
+        .thenApply(replies -> {
+          long keys = 0;
+          long expiring = 0;
+          for (EncodedReply reply : replies) {
+            reply.number(); // Skip the length of the array.
+            keys += reply.number();
+            expiring += reply.number();
+          }
+          int number = databases(call.session()).indexOf(bucket);
+          return keys == 0 ? "" : "db" + number + ":keys=" + keys + ",expires=" + expiring;
+        });
   }
 
   private static CompletionStage<Reply> keys(Invocation call) {
@@ -147,14 +145,13 @@ final class KeyspaceRequests {
     return each(
             searched(call, call.bytes(1)),
             slot -> call.ask(bucket, routingKey(call.session(), slot), true, call.arguments()))
-        .thenApply(
-            all -> {
-              int count = all.stream().mapToInt(some -> (int) some.number()).sum();
-              return out -> {
-                out.array(count);
-                all.forEach(some -> out.encoded(some.rest()));
-              };
-            });
+        .thenApply(all -> {
+          int count = all.stream().mapToInt(some -> (int) some.number()).sum();
+          return out -> {
+            out.array(count);
+            all.forEach(some -> out.encoded(some.rest()));
+          };
+        });
   }
 
   /** Handles {@code RANDOMKEY} by trying the ranges in random order until one returns a key. */
@@ -170,13 +167,12 @@ final class KeyspaceRequests {
     }
     byte[] key = routingKey(call.session(), candidates.get(0));
     return call.ask(call.session().bucket(), key, true, call.arguments())
-        .thenCompose(
-            reply -> {
-              byte[] name = reply.bulk();
-              return name == null
-                  ? any(call, candidates.subList(1, candidates.size()))
-                  : Reply.of(name).now();
-            });
+        .thenCompose(reply -> {
+          byte[] name = reply.bulk();
+          return name == null
+              ? any(call, candidates.subList(1, candidates.size()))
+              : Reply.of(name).now();
+        });
   }
 
   /**
@@ -200,13 +196,11 @@ final class KeyspaceRequests {
     command.set(1, ascii(Long.toString(within)));
     int after = ranges.stream().filter(one -> one > range).findFirst().orElse(0);
     return call.ask(session.bucket(), routingKey(session, range), true, command)
-        .thenCompose(
-            reply -> {
-              reply.number();
-              long left = Long.parseLong(new String(reply.bulk(), StandardCharsets.US_ASCII));
-              return step(
-                  (long) (left == 0 ? after : range) << ScanCursors.BITS | left, reply.rest());
-            });
+        .thenCompose(reply -> {
+          reply.number();
+          long left = Long.parseLong(new String(reply.bulk(), StandardCharsets.US_ASCII));
+          return step((long) (left == 0 ? after : range) << ScanCursors.BITS | left, reply.rest());
+        });
   }
 
   private static CompletionStage<Reply> step(long cursor, byte[] names) {
@@ -248,14 +242,13 @@ final class KeyspaceRequests {
             call.runner().timeout());
     return call.store()
         .list(request, call.tenant())
-        .thenApply(
-            outcome -> {
-              if (!(outcome instanceof ListOutcome.Page page)) {
-                throw new RedisError("ERR the databases could not be listed: " + outcome);
-              }
-              List<String> found = page.entries().stream().map(ListEntry::name).toList();
-              return all.stream().filter(found::contains).toList();
-            });
+        .thenApply(outcome -> {
+          if (!(outcome instanceof ListOutcome.Page page)) {
+            throw new RedisError("ERR the databases could not be listed: " + outcome);
+          }
+          List<String> found = page.entries().stream().map(ListEntry::name).toList();
+          return all.stream().filter(found::contains).toList();
+        });
   }
 
   private static CompletionStage<Reply> flush(Invocation call, List<String> buckets) {
@@ -268,11 +261,10 @@ final class KeyspaceRequests {
   private static CompletionStage<Boolean> flush(
       Invocation call, String bucket, byte[] routingKey, List<byte[]> command) {
     return call.ask(bucket, routingKey, false, command)
-        .thenCompose(
-            reply ->
-                reply.line().equals("MORE")
-                    ? flush(call, bucket, routingKey, command)
-                    : CompletableFuture.completedStage(true));
+        .thenCompose(reply ->
+            reply.line().equals("MORE")
+                ? flush(call, bucket, routingKey, command)
+                : CompletableFuture.completedStage(true));
   }
 
   /** Provides, for each Redis Cluster hash slot, a key that hashes to that slot. */

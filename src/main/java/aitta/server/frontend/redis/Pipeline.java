@@ -152,12 +152,11 @@ final class Pipeline {
               }
               throw error;
             })
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null && !(Stages.cause(failure) instanceof RedisError)) {
-                fail(others, failure); // After a bug, the effect of the request is unknown.
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null && !(Stages.cause(failure) instanceof RedisError)) {
+            fail(others, failure); // After a bug, the effect of the request is unknown.
+          }
+        });
   }
 
   private static void complete(List<Step> batch, byte[] replies) {

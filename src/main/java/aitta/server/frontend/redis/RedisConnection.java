@@ -524,21 +524,19 @@ final class RedisConnection extends TimerGraphStageLogic {
     AdmissionQueue.Slot slot = runner.admissionQueue().enterWithoutData(session.tenant());
     owed = slot;
     if (slot != null) {
-      slot.thenRun(
-          () -> {
-            slot.leave();
-            wake();
-          });
+      slot.thenRun(() -> {
+        slot.leave();
+        wake();
+      });
     }
   }
 
   private void wake() {
     if (isWoken.compareAndSet(false, true)) {
-      inStage.invoke(
-          () -> {
-            isWoken.set(false);
-            resume();
-          });
+      inStage.invoke(() -> {
+        isWoken.set(false);
+        resume();
+      });
     }
   }
 

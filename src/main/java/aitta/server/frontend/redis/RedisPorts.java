@@ -146,14 +146,13 @@ public final class RedisPorts {
     Scheduler timer = system.scheduler();
     return ClientPort.bind(system, address, limits, protocol(runner))
         .toCompletableFuture()
-        .thenApply(
-            port -> {
-              Cancellable reviews =
-                  timer.scheduleWithFixedDelay(
-                      REVIEW_INTERVAL, REVIEW_INTERVAL, review, system.dispatcher());
-              ports.add(new Bound(port, reviews));
-              return port.address();
-            });
+        .thenApply(port -> {
+          Cancellable reviews =
+              timer.scheduleWithFixedDelay(
+                  REVIEW_INTERVAL, REVIEW_INTERVAL, review, system.dispatcher());
+          ports.add(new Bound(port, reviews));
+          return port.address();
+        });
   }
 
   private void review(CommandRunner runner) {

@@ -67,16 +67,13 @@ final class ReservedRequest {
     long leaderNanos = call.trace().leaderNanos();
     return call.store()
         .submit(sent, call.scope())
-        .thenCompose(
-            outcome -> {
-              call.charge(outcome, call.trace().leaderNanos() - leaderNanos);
-              if (!isLast
-                  && outcome instanceof Outcome.TooLarge large
-                  && large.detail().isEmpty()) {
-                return sendWith(nextSize(large.maxBytes()));
-              }
-              return CompletableFuture.completedFuture(outcome);
-            });
+        .thenCompose(outcome -> {
+          call.charge(outcome, call.trace().leaderNanos() - leaderNanos);
+          if (!isLast && outcome instanceof Outcome.TooLarge large && large.detail().isEmpty()) {
+            return sendWith(nextSize(large.maxBytes()));
+          }
+          return CompletableFuture.completedFuture(outcome);
+        });
   }
 
   /** Leaves a margin for a reply that grows. If that is not enough, the third attempt is final. */
@@ -99,19 +96,18 @@ final class ReservedRequest {
     }
     return wait.orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)
         .handleAsync((ended, timeout) -> timeout == null, call.runner().executor())
-        .thenCompose(
-            isInTime -> {
-              if (connection.isClosed()) {
-                throw noRoom();
-              } else if (permit.bytes() < bytes) {
-                // The wait has ended early, so the request passes the queue or fails.
-                permit.shrinkTo(0);
-                if (!isInTime || permit.isAccountFull() || !permit.tryOverdraw(bytes)) {
-                  throw noRoom();
-                }
-              }
-              return send(bytes);
-            });
+        .thenCompose(isInTime -> {
+          if (connection.isClosed()) {
+            throw noRoom();
+          } else if (permit.bytes() < bytes) {
+            // The wait has ended early, so the request passes the queue or fails.
+            permit.shrinkTo(0);
+            if (!isInTime || permit.isAccountFull() || !permit.tryOverdraw(bytes)) {
+              throw noRoom();
+            }
+          }
+          return send(bytes);
+        });
   }
 
   static RedisError noRoom() {

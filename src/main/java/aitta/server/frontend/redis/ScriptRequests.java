@@ -100,13 +100,12 @@ final class ScriptRequests {
           Reply.all(
                   call.from(2).stream()
                       .map(hash -> Arguments.word(hash).toLowerCase(Locale.ROOT))
-                      .map(
-                          hash ->
-                              Reply.of(
-                                  call.channels()
-                                      .scripts()
-                                      .find(hash, call.session().scriptOwner())
-                                      .isPresent()))
+                      .map(hash ->
+                          Reply.of(
+                              call.channels()
+                                  .scripts()
+                                  .find(hash, call.session().scriptOwner())
+                                  .isPresent()))
                       .toList())
               .now();
       case "FLUSH" -> flush(call);
@@ -122,11 +121,10 @@ final class ScriptRequests {
     CommandRequest kill = call.request(List.of(call.arguments()));
     return KeyspaceRequests.inOwnRanges(
             call, routingKey -> call.ask(call.session().bucket(), routingKey, true, kill))
-        .thenApply(
-            replies ->
-                replies.stream()
-                    .min(Comparator.comparingInt(ScriptRequests::rankOfKillReply))
-                    .orElseThrow())
+        .thenApply(replies ->
+            replies.stream()
+                .min(Comparator.comparingInt(ScriptRequests::rankOfKillReply))
+                .orElseThrow())
         .thenApply(Reply::encoded);
   }
 

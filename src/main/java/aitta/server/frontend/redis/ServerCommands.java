@@ -92,15 +92,13 @@ final class ServerCommands {
     return store
         .administration()
         .locate(Key.confidential(bucket, Key.utf8(bucket)))
-        .thenApply(
-            reply -> {
-              if (reply instanceof NodeReply.Given<LocateReport> given) {
-                int owners = Objects.requireNonNull(given.value()).owners().size();
-                return store.properties(bucket).w().of(owners) - 1;
-              }
-              throw new RedisError(
-                  "LOADING " + ((NodeReply.NotReady<LocateReport>) reply).detail());
-            });
+        .thenApply(reply -> {
+          if (reply instanceof NodeReply.Given<LocateReport> given) {
+            int owners = Objects.requireNonNull(given.value()).owners().size();
+            return store.properties(bucket).w().of(owners) - 1;
+          }
+          throw new RedisError("LOADING " + ((NodeReply.NotReady<LocateReport>) reply).detail());
+        });
   }
 
   private static Reply commands(Invocation call, CommandTable table) {

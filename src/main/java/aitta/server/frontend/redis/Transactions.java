@@ -239,23 +239,21 @@ final class Transactions {
     String bucket = waiting.bucket == null ? call.session().bucket() : waiting.bucket;
     List<List<byte[]>> onData = waiting.commands.stream().filter(Transactions::isOnData).toList();
     return Stages.start(() -> run(call, bucket, onData, waiting.watched))
-        .thenCompose(
-            reply -> {
-              boolean isDone = reply[0] == '*' && reply[1] != '-';
-              if (!isDone) {
-                call.session().select(waiting.databaseBefore);
-              }
-              return isDone && onData.size() < waiting.commands.size()
-                  ? withOthers(call, waiting.commands, new EncodedReply(reply))
-                  : Reply.encoded(reply).now();
-            })
-        .whenComplete(
-            (reply, failure) -> {
-              waiting.loan.release();
-              if (failure != null && !call.hasWritten()) {
-                call.session().select(waiting.databaseBefore);
-              }
-            });
+        .thenCompose(reply -> {
+          boolean isDone = reply[0] == '*' && reply[1] != '-';
+          if (!isDone) {
+            call.session().select(waiting.databaseBefore);
+          }
+          return isDone && onData.size() < waiting.commands.size()
+              ? withOthers(call, waiting.commands, new EncodedReply(reply))
+              : Reply.encoded(reply).now();
+        })
+        .whenComplete((reply, failure) -> {
+          waiting.loan.release();
+          if (failure != null && !call.hasWritten()) {
+            call.session().select(waiting.databaseBefore);
+          }
+        });
   }
 
   private static CompletionStage<byte[]> run(
@@ -291,11 +289,8 @@ final class Transactions {
     CompletionStage<?> last = Reply.OK.now();
     for (List<byte[]> command : commands) {
       last =
-          last.thenCompose(
-                  before ->
-                      isOnData(command)
-                          ? Reply.encoded(onData.next()).now()
-                          : call.runOther(command))
+          last.thenCompose(before ->
+                  isOnData(command) ? Reply.encoded(onData.next()).now() : call.runOther(command))
               .thenAccept(replies::add);
     }
     return last.thenApply(done -> Reply.all(replies));

@@ -93,11 +93,10 @@ public final class SegmentJournal extends AsyncWriteJournal {
     if (store != null) {
       monitor.closed(pluginId);
       JournalStore open = store;
-      blocking(
-          () -> {
-            open.close();
-            return open;
-          });
+      blocking(() -> {
+        open.close();
+        return open;
+      });
     }
     super.postStop();
   }
@@ -219,19 +218,18 @@ public final class SegmentJournal extends AsyncWriteJournal {
             settings.replayWindowBytes(),
             settings.replayTimeout());
     Replay replay = new Replay(codec, throttle, fromSequenceNr, toSequenceNr, max, replayCallback);
-    replays.execute(
-        () -> {
-          try {
-            replay.run(journal, persistenceId);
-            promise.success(null);
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            promise.failure(e);
-            // Deserializers are third-party code and may throw anything.
-          } catch (Exception | LinkageError e) {
-            promise.failure(e);
-          }
-        });
+    replays.execute(() -> {
+      try {
+        replay.run(journal, persistenceId);
+        promise.success(null);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        promise.failure(e);
+        // Deserializers are third-party code and may throw anything.
+      } catch (Exception | LinkageError e) {
+        promise.failure(e);
+      }
+    });
     return promise.future();
   }
 
@@ -239,14 +237,13 @@ public final class SegmentJournal extends AsyncWriteJournal {
   private <T extends @Nullable Object> Future<T> submit(Submission submission, Supplier<T> result) {
     Promise<T> promise = Futures.promise();
     CompletableFuture<Done> outcome = submission.outcome();
-    outcome.whenComplete(
-        (done, failure) -> {
-          if (failure == null) {
-            promise.success(result.get());
-          } else {
-            promise.failure(failure);
-          }
-        });
+    outcome.whenComplete((done, failure) -> {
+      if (failure == null) {
+        promise.success(result.get());
+      } else {
+        promise.failure(failure);
+      }
+    });
     store().submit(submission);
     return promise.future();
   }

@@ -38,11 +38,10 @@ record BatchWriter(
   /** JNI reads direct buffers in place, whereas it copies each array to newly allocated memory. */
   private record DirectRow(ByteBuffer key, ByteBuffer value) {
     static final ThreadLocal<DirectRow> OF_THREAD =
-        ThreadLocal.withInitial(
-            () ->
-                new DirectRow(
-                    ByteBuffer.allocateDirect(RowKeys.PREFIX_BYTES + RowChange.MAX_ROW_BYTES),
-                    ByteBuffer.allocateDirect(DIRECT_BYTES)));
+        ThreadLocal.withInitial(() ->
+            new DirectRow(
+                ByteBuffer.allocateDirect(RowKeys.PREFIX_BYTES + RowChange.MAX_ROW_BYTES),
+                ByteBuffer.allocateDirect(DIRECT_BYTES)));
   }
 
   /**

@@ -83,9 +83,8 @@ final class Compactor {
 
   private Stream<LiveFileMetaData> sortedFiles(boolean ofRows) {
     return call(rocks::getLiveFilesMetaData).stream()
-        .filter(
-            file ->
-                Arrays.equals(file.columnFamilyName(), RocksDB.DEFAULT_COLUMN_FAMILY) == ofRows);
+        .filter(file ->
+            Arrays.equals(file.columnFamilyName(), RocksDB.DEFAULT_COLUMN_FAMILY) == ofRows);
   }
 
   private static SortedFile describe(LiveFileMetaData file) {
@@ -148,10 +147,9 @@ final class Compactor {
 
   /** Returns a counter of the bytes that all compactions have read and written. */
   long compactedBytes() {
-    return call(
-        () ->
-            counters.getTickerCount(TickerType.COMPACT_READ_BYTES)
-                + counters.getTickerCount(TickerType.COMPACT_WRITE_BYTES));
+    return call(() ->
+        counters.getTickerCount(TickerType.COMPACT_READ_BYTES)
+            + counters.getTickerCount(TickerType.COMPACT_WRITE_BYTES));
   }
 
   /**
@@ -165,41 +163,37 @@ final class Compactor {
       // RocksDB applies the option even if a full disk keeps it from recording the option in a
       // file.
       relocatedShare = share;
-      run(
-          () ->
-              rocks.setOptions(
-                  MutableColumnFamilyOptions.builder()
-                      .setBlobGarbageCollectionAgeCutoff(share)
-                      .build()));
+      run(() ->
+          rocks.setOptions(
+              MutableColumnFamilyOptions.builder()
+                  .setBlobGarbageCollectionAgeCutoff(share)
+                  .build()));
     }
   }
 
   /** Switches automatic compactions on, or switches them off and waits for the running ones. */
   void setAutomatic(boolean isOn) {
-    run(
-        () -> {
-          rocks.setOptions(
-              MutableColumnFamilyOptions.builder().setDisableAutoCompactions(!isOn).build());
-          if (!isOn) {
-            rocks.pauseBackgroundWork();
-            rocks.continueBackgroundWork();
-          }
-        });
+    run(() -> {
+      rocks.setOptions(
+          MutableColumnFamilyOptions.builder().setDisableAutoCompactions(!isOn).build());
+      if (!isOn) {
+        rocks.pauseBackgroundWork();
+        rocks.continueBackgroundWork();
+      }
+    });
   }
 
   /** Merges the files that overlap a span into the last level, which drops their garbage. */
   void compact(Span span) {
-    run(
-        () ->
-            rocks.compactRange(rocks.getDefaultColumnFamily(), span.first(), span.last(), options));
+    run(() ->
+        rocks.compactRange(rocks.getDefaultColumnFamily(), span.first(), span.last(), options));
   }
 
   void run(RocksErrors.Action action) {
-    call(
-        () -> {
-          action.run();
-          return true;
-        });
+    call(() -> {
+      action.run();
+      return true;
+    });
   }
 
   <T> T call(Call<T> call) {

@@ -36,11 +36,10 @@ public final class MarkSnapshotStore extends SnapshotStore {
             .settings()
             .setup()
             .get(StorageSetup.class)
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "aitta.state-snapshots needs a store; create the actor system with a"
-                            + " StorageSetup"));
+            .orElseThrow(() ->
+                new IllegalStateException(
+                    "aitta.state-snapshots needs a store; create the actor system with a"
+                        + " StorageSetup"));
   }
 
   /**

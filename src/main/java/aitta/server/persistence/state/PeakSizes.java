@@ -114,9 +114,8 @@ final class PeakSizes {
 
   private void save() {
     StringBuilder text = new StringBuilder(DROPPED + " " + droppedBytes + "\n");
-    peaks.forEach(
-        (table, bytes) ->
-            text.append(table.persistenceId()).append(' ').append(bytes).append('\n'));
+    peaks.forEach((table, bytes) ->
+        text.append(table.persistenceId()).append(' ').append(bytes).append('\n'));
     try {
       Path next = Files.writeString(file.resolveSibling(FILE + ".new"), text);
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

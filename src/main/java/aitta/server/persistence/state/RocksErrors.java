@@ -58,11 +58,10 @@ final class RocksErrors {
   /** Runs a read {@link #withRetry}, and returns false if a file {@link #isUnreadable}. */
   static boolean canRead(Action read) throws RocksDBException {
     try {
-      withRetry(
-          () -> {
-            read.run();
-            return true;
-          });
+      withRetry(() -> {
+        read.run();
+        return true;
+      });
       return true;
     } catch (RocksDBException e) {
       if (!isUnreadable(e)) {

@@ -64,13 +64,12 @@ record SortedFileKeys(Path directory, SortedFile file) {
       Predicate<byte[]> isReadable =
           key ->
               compareUnsigned(key, last) > 0
-                  || succeeds(
-                      () -> {
-                        try (SstFileReaderIterator probe = reader.newIterator(once)) {
-                          probe.seek(key);
-                          probe.status();
-                        }
-                      });
+                  || succeeds(() -> {
+                    try (SstFileReaderIterator probe = reader.newIterator(once)) {
+                      probe.seek(key);
+                      probe.status();
+                    }
+                  });
       while (compareUnsigned(next, end) < 0) {
         try (SstFileReaderIterator keys = reader.newIterator(once)) {
           for (keys.seek(next);

@@ -430,18 +430,17 @@ public final class StateStore implements RowStore, AutoCloseable {
   public void close() {
     List<StorageException> failures = new ArrayList<>();
     compactor.cancel();
-    guard.close(
-        () -> {
-          try {
-            if (!mode.isReadOnly()) {
-              flushUnguarded();
-            }
-          } catch (RocksDBException e) {
-            failures.add(errors.of(e, "flushing before close", tables.keySet()));
-          } finally {
-            free();
-          }
-        });
+    guard.close(() -> {
+      try {
+        if (!mode.isReadOnly()) {
+          flushUnguarded();
+        }
+      } catch (RocksDBException e) {
+        failures.add(errors.of(e, "flushing before close", tables.keySet()));
+      } finally {
+        free();
+      }
+    });
     for (StorageException failure : failures) {
       throw failure;
     }

@@ -87,25 +87,23 @@ public final class ActivityReports {
     Comparator<SlowReport.Request> byTime = Comparator.comparing(one -> Instant.parse(one.time()));
     return control
         .askAll(SLOW, Empty.INSTANCE, TIMEOUT_MILLIS, executor)
-        .thenApply(
-            nodes ->
-                new SlowReport(
-                    nodes.byNode().values().stream()
-                        .flatMap(node -> node.requests().stream())
-                        .sorted(byTime.reversed())
-                        .toList(),
-                    nodes.missing()));
+        .thenApply(nodes ->
+            new SlowReport(
+                nodes.byNode().values().stream()
+                    .flatMap(node -> node.requests().stream())
+                    .sorted(byTime.reversed())
+                    .toList(),
+                nodes.missing()));
   }
 
   /** Fetches the latest {@code count} samples of a node's metrics, for the console. */
   public CompletionStage<NodeReply<MetricsReport>> metrics(NodeId node, int count) {
     return control
         .ask(node, METRICS, count, METRICS_TIMEOUT_MILLIS)
-        .thenApply(
-            outcome ->
-                outcome instanceof ControlOutcome.Responded<MetricsReport> report
-                    ? new NodeReply.Given<>(report.value())
-                    : new NodeReply.NotReady<>(
-                        "node " + outcome.asMissing(node) + "; try again later"));
+        .thenApply(outcome ->
+            outcome instanceof ControlOutcome.Responded<MetricsReport> report
+                ? new NodeReply.Given<>(report.value())
+                : new NodeReply.NotReady<>(
+                    "node " + outcome.asMissing(node) + "; try again later"));
   }
 }

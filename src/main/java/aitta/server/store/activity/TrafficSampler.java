@@ -265,12 +265,11 @@ public final class TrafficSampler {
   static List<Entry> busiest(
       Stream<Entry> entries, Function<Entry, Entry> groupOf, TopReport.Order order, int limit) {
     Map<Entry, double[]> sums = new HashMap<>();
-    entries.forEach(
-        entry -> {
-          double[] sum = sums.computeIfAbsent(groupOf.apply(entry), any -> new double[2]);
-          sum[0] += entry.requestsPerSecond();
-          sum[1] += entry.bytesPerSecond();
-        });
+    entries.forEach(entry -> {
+      double[] sum = sums.computeIfAbsent(groupOf.apply(entry), any -> new double[2]);
+      sum[0] += entry.requestsPerSecond();
+      sum[1] += entry.bytesPerSecond();
+    });
     Comparator<Entry> ascending =
         Comparator.comparingDouble(
             order == TopReport.Order.BYTES ? Entry::bytesPerSecond : Entry::requestsPerSecond);

@@ -206,12 +206,11 @@ public final class ClusterAdministration implements Administration {
 
   private <T> CompletionStage<NodeReply<T>> ofMember(
       String id, Function<ReplicaReports, CompletionStage<T>> request) {
-    return whenReady(
-        () ->
-            node.view().get().knownRing().members().keySet().stream()
-                    .anyMatch(member -> member.value().equals(id))
-                ? request.apply(services.get().replicas())
-                : CompletableFuture.completedFuture(null));
+    return whenReady(() ->
+        node.view().get().knownRing().members().keySet().stream()
+                .anyMatch(member -> member.value().equals(id))
+            ? request.apply(services.get().replicas())
+            : CompletableFuture.completedFuture(null));
   }
 
   @Override
@@ -264,27 +263,24 @@ public final class ClusterAdministration implements Administration {
 
   @Override
   public CompletionStage<NodeReply<Done>> repair(int range) {
-    return report(
-        view -> {
-          services.get().repairs().repair(range);
-          return Done.getInstance();
-        });
+    return report(view -> {
+      services.get().repairs().repair(range);
+      return Done.getInstance();
+    });
   }
 
   @Override
   public CompletionStage<NodeReply<LossReport>> acceptLoss(int range) {
-    return whenReady(
-        () ->
-            services
-                .get()
-                .replicas()
-                .survey()
-                .thenApply(survey -> services.get().repairs().acceptLoss(range, survey))
-                .thenCompose(
-                    report ->
-                        range == RepairRequestHandler.ALL
-                            ? services.get().rollbacks().acceptAll().thenApply(done -> report)
-                            : CompletableFuture.completedStage(report)));
+    return whenReady(() ->
+        services
+            .get()
+            .replicas()
+            .survey()
+            .thenApply(survey -> services.get().repairs().acceptLoss(range, survey))
+            .thenCompose(report ->
+                range == RepairRequestHandler.ALL
+                    ? services.get().rollbacks().acceptAll().thenApply(done -> report)
+                    : CompletableFuture.completedStage(report)));
   }
 
   @Override

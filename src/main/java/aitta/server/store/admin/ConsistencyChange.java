@@ -223,13 +223,12 @@ public final class ConsistencyChange {
   private CompletionStage<NodeReply<BucketProperties>> unlessInUse(
       String bucket, BucketUpdate change) {
     return keys(from -> pageWithRetry(bucket, from), bucket + '\0', MAX_PAGES)
-        .thenCompose(
-            keys ->
-                switch (keys) {
-                  case SOME -> CompletableFuture.failedStage(new BucketNotEmptyException(bucket));
-                  case UNKNOWN -> CompletableFuture.completedStage(mayHaveKeys(NOT_LISTED));
-                  case NONE -> closeFor(bucket, change);
-                });
+        .thenCompose(keys ->
+            switch (keys) {
+              case SOME -> CompletableFuture.failedStage(new BucketNotEmptyException(bucket));
+              case UNKNOWN -> CompletableFuture.completedStage(mayHaveKeys(NOT_LISTED));
+              case NONE -> closeFor(bucket, change);
+            });
   }
 
   private CompletionStage<NodeReply<BucketProperties>> closeFor(
@@ -237,18 +236,16 @@ public final class ConsistencyChange {
     return buckets
         .change(bucket, BucketUpdate.closedBy(self, true))
         .thenCompose(marked -> share(CLOSE, bucket))
-        .thenCompose(
-            unconfirmed ->
-                unconfirmed.isEmpty()
-                    ? broadcast(members(), HINTS, bucket, Hints.NONE)
-                        .thenCompose(hinted -> whileClosed(bucket, change, hinted))
-                    : open(bucket, self)
-                        .thenCompose(
-                            all ->
-                                notReady(
-                                    "the nodes "
-                                        + unconfirmed
-                                        + " did not confirm, or know of a node that is joining")));
+        .thenCompose(unconfirmed ->
+            unconfirmed.isEmpty()
+                ? broadcast(members(), HINTS, bucket, Hints.NONE)
+                    .thenCompose(hinted -> whileClosed(bucket, change, hinted))
+                : open(bucket, self)
+                    .thenCompose(all ->
+                        notReady(
+                            "the nodes "
+                                + unconfirmed
+                                + " did not confirm, or know of a node that is joining")));
   }
 
   /**
@@ -260,26 +257,22 @@ public final class ConsistencyChange {
   private CompletionStage<NodeReply<BucketProperties>> whileClosed(
       String bucket, BucketUpdate change, List<String> hinted) {
     return keys(from -> pageWithRetry(bucket, from), bucket + '\0', MAX_PAGES)
-        .thenCompose(
-            keys -> {
-              if (keys == Keys.SOME) {
-                var notEmpty = new BucketNotEmptyException(bucket);
-                return open(bucket, self)
-                    .thenCompose(all -> CompletableFuture.failedStage(notEmpty));
-              }
-              if (keys == Keys.UNKNOWN) {
-                return tryLater(bucket, NOT_LISTED);
-              }
-              if (!hinted.isEmpty()) {
-                return tryLater(bucket, "the nodes " + hinted + " may hold hints for the bucket");
-              }
-              return buckets
-                  .change(bucket, change.resettingTogetherIfEventual())
-                  .thenCompose(
-                      properties ->
-                          finish(bucket, self)
-                              .thenApply(unconfirmed -> opened(properties, unconfirmed)));
-            });
+        .thenCompose(keys -> {
+          if (keys == Keys.SOME) {
+            var notEmpty = new BucketNotEmptyException(bucket);
+            return open(bucket, self).thenCompose(all -> CompletableFuture.failedStage(notEmpty));
+          }
+          if (keys == Keys.UNKNOWN) {
+            return tryLater(bucket, NOT_LISTED);
+          }
+          if (!hinted.isEmpty()) {
+            return tryLater(bucket, "the nodes " + hinted + " may hold hints for the bucket");
+          }
+          return buckets
+              .change(bucket, change.resettingTogetherIfEventual())
+              .thenCompose(properties ->
+                  finish(bucket, self).thenApply(unconfirmed -> opened(properties, unconfirmed)));
+        });
   }
 
   private CompletionStage<NodeReply<BucketProperties>> tryLater(String bucket, String why) {
@@ -311,17 +304,16 @@ public final class ConsistencyChange {
     buckets
         .snapshot()
         .closed()
-        .forEach(
-            (bucket, drivers) -> {
-              for (NodeId driver : drivers) {
-                if (mayFinishFor(driver) && busy.add(bucket)) {
-                  ending.add(
-                      finish(bucket, driver)
-                          .whenComplete((unconfirmed, failure) -> busy.remove(bucket))
-                          .toCompletableFuture());
-                }
-              }
-            });
+        .forEach((bucket, drivers) -> {
+          for (NodeId driver : drivers) {
+            if (mayFinishFor(driver) && busy.add(bucket)) {
+              ending.add(
+                  finish(bucket, driver)
+                      .whenComplete((unconfirmed, failure) -> busy.remove(bucket))
+                      .toCompletableFuture());
+            }
+          }
+        });
     return Stages.all(ending);
   }
 
@@ -341,11 +333,10 @@ public final class ConsistencyChange {
    */
   private CompletionStage<List<String>> finish(String bucket, NodeId driver) {
     return share(SHARE, bucket)
-        .thenCompose(
-            unconfirmed ->
-                unconfirmed.isEmpty()
-                    ? open(bucket, driver).thenApply(all -> unconfirmed)
-                    : CompletableFuture.completedStage(unconfirmed));
+        .thenCompose(unconfirmed ->
+            unconfirmed.isEmpty()
+                ? open(bucket, driver).thenApply(all -> unconfirmed)
+                : CompletableFuture.completedStage(unconfirmed));
   }
 
   /**
@@ -404,20 +395,19 @@ public final class ConsistencyChange {
       Function<String, CompletionStage<ListOutcome>> pages, String from, int pagesLeft) {
     return pages
         .apply(from)
-        .thenCompose(
-            outcome -> {
-              Keys keys = Keys.UNKNOWN;
-              if (outcome instanceof ListOutcome.Page page) {
-                if (!page.entries().isEmpty()) {
-                  keys = Keys.SOME;
-                } else if (page.next() == null) {
-                  keys = Keys.NONE;
-                } else if (pagesLeft > 1) {
-                  return keys(pages, page.next(), pagesLeft - 1);
-                }
-              }
-              return CompletableFuture.completedStage(keys);
-            });
+        .thenCompose(outcome -> {
+          Keys keys = Keys.UNKNOWN;
+          if (outcome instanceof ListOutcome.Page page) {
+            if (!page.entries().isEmpty()) {
+              keys = Keys.SOME;
+            } else if (page.next() == null) {
+              keys = Keys.NONE;
+            } else if (pagesLeft > 1) {
+              return keys(pages, page.next(), pagesLeft - 1);
+            }
+          }
+          return CompletableFuture.completedStage(keys);
+        });
   }
 
   /**
@@ -427,12 +417,11 @@ public final class ConsistencyChange {
    */
   private CompletionStage<ListOutcome> pageWithRetry(String bucket, String from) {
     return page(bucket, from)
-        .thenCompose(
-            first ->
-                first instanceof ListOutcome.Page
-                    ? CompletableFuture.completedStage(first)
-                    : CompletableFuture.runAsync(() -> {}, AFTER_PAUSE)
-                        .thenCompose(paused -> page(bucket, from)));
+        .thenCompose(first ->
+            first instanceof ListOutcome.Page
+                ? CompletableFuture.completedStage(first)
+                : CompletableFuture.runAsync(() -> {}, AFTER_PAUSE)
+                    .thenCompose(paused -> page(bucket, from)));
   }
 
   /**
@@ -465,12 +454,11 @@ public final class ConsistencyChange {
     int millis = (int) stepTimeout.toMillis();
 
     return Stages.fanOut(asked, node -> control.ask(node, topic, request, millis))
-        .thenApply(
-            outcomes ->
-                outcomes.entrySet().stream()
-                    .filter(one -> !one.getValue().isResponse(expected))
-                    .map(one -> describe(one.getKey(), one.getValue()))
-                    .toList());
+        .thenApply(outcomes ->
+            outcomes.entrySet().stream()
+                .filter(one -> !one.getValue().isResponse(expected))
+                .map(one -> describe(one.getKey(), one.getValue()))
+                .toList());
   }
 
   private static String describe(NodeId node, ControlOutcome<?> outcome) {

@@ -91,23 +91,22 @@ final class Forecast {
             .toList();
     double size = sources.stream().mapToDouble(load -> load.ownedBytes(range)).max().orElse(0);
     double diskPerByte = sources.stream().mapToDouble(load -> load.diskPerByte).min().orElse(1);
-    loads.forEach(
-        (id, load) -> {
-          load.lacking += set.isOwner(id) ? size - load.ownedBytes(range) : 0;
-          double growth = 0;
-          if (!target.contains(id)) {
-            load.dropped += set.isOwner(id) ? 1 : 0;
-            growth = -(set.isOwner(id) ? load.ownedBytes(range) : load.listedBytes(range));
-          } else if (!set.isOwner(id)) {
-            load.received++;
-            growth = Math.max(0, size - load.listedBytes(range));
-            bytesToCopy += growth;
-            load.transientBytes =
-                Math.max(load.transientBytes, growth * (DiskSpace.HANDOFF_COPIES - diskPerByte));
-          }
-          load.growth += growth;
-          load.diskGrowth += growth * diskPerByte;
-        });
+    loads.forEach((id, load) -> {
+      load.lacking += set.isOwner(id) ? size - load.ownedBytes(range) : 0;
+      double growth = 0;
+      if (!target.contains(id)) {
+        load.dropped += set.isOwner(id) ? 1 : 0;
+        growth = -(set.isOwner(id) ? load.ownedBytes(range) : load.listedBytes(range));
+      } else if (!set.isOwner(id)) {
+        load.received++;
+        growth = Math.max(0, size - load.listedBytes(range));
+        bytesToCopy += growth;
+        load.transientBytes =
+            Math.max(load.transientBytes, growth * (DiskSpace.HANDOFF_COPIES - diskPerByte));
+      }
+      load.growth += growth;
+      load.diskGrowth += growth * diskPerByte;
+    });
   }
 
   private Load load(NodeId id) {

@@ -118,12 +118,11 @@ public record MemberAdmin(
           "a leave can be cancelled only after the upgrade; run `aitta finalize` first");
     }
     return change(new RingChange.Refresh())
-        .thenCompose(
-            kept ->
-                kept.ring()
-                    .entryOf(new NodeId(id))
-                    .map(entry -> cancel(entry, kept.ring()))
-                    .orElseGet(() -> unknown(id)));
+        .thenCompose(kept ->
+            kept.ring()
+                .entryOf(new NodeId(id))
+                .map(entry -> cancel(entry, kept.ring()))
+                .orElseGet(() -> unknown(id)));
   }
 
   private CompletionStage<MemberOutcome> cancel(RingEntry leave, Ring before) {
@@ -138,19 +137,17 @@ public record MemberAdmin(
             + " has not confirmed that it stays. If `aitta status` still lists it, make sure that it is running and try again";
     return control
         .ask(node, CANCEL_TOPIC, leave.version(), CANCEL_TIMEOUT_MILLIS)
-        .thenCompose(
-            stays ->
-                !stays.isResponse(true)
-                    ? conflict(
-                        stays instanceof ControlOutcome.Failed<Boolean>
-                            ? "node " + stays.asMissing(node) + "; it may still be leaving"
-                            : unconfirmed)
-                    : change(new RingChange.CancelLeaving(node, leave.version()))
-                        .thenApply(
-                            kept ->
-                                isStaying(kept.ring(), node)
-                                    ? started(before, kept.ring())
-                                    : new MemberOutcome.Conflict(unconfirmed)));
+        .thenCompose(stays ->
+            !stays.isResponse(true)
+                ? conflict(
+                    stays instanceof ControlOutcome.Failed<Boolean>
+                        ? "node " + stays.asMissing(node) + "; it may still be leaving"
+                        : unconfirmed)
+                : change(new RingChange.CancelLeaving(node, leave.version()))
+                    .thenApply(kept ->
+                        isStaying(kept.ring(), node)
+                            ? started(before, kept.ring())
+                            : new MemberOutcome.Conflict(unconfirmed)));
   }
 
   private MemberOutcome started(Ring before, Ring after) {
@@ -189,17 +186,16 @@ public record MemberAdmin(
       Predicate<Ring> done,
       Supplier<MemberOutcome> otherwise) {
     return change(change)
-        .thenCompose(
-            kept -> {
-              if (!done.test(kept.ring())) {
-                return CompletableFuture.completedFuture(otherwise.get());
-              }
-              return force
-                      || DeparturePlan.revertIfNoLongerAllowed(kept.ring(), kept.before(), node)
-                          == kept.ring()
-                  ? CompletableFuture.completedFuture(new MemberOutcome.Started(plan))
-                  : revert(kept.before(), node);
-            });
+        .thenCompose(kept -> {
+          if (!done.test(kept.ring())) {
+            return CompletableFuture.completedFuture(otherwise.get());
+          }
+          return force
+                  || DeparturePlan.revertIfNoLongerAllowed(kept.ring(), kept.before(), node)
+                      == kept.ring()
+              ? CompletableFuture.completedFuture(new MemberOutcome.Started(plan))
+              : revert(kept.before(), node);
+        });
   }
 
   private CompletionStage<MemberOutcome> revert(Ring before, NodeId node) {
@@ -207,10 +203,9 @@ public record MemberAdmin(
         "Node {} stays in the ring: another node was asked to leave at the same time, and too few would remain",
         node);
     return change(new RingChange.RevertDeparture(before, node))
-        .thenApply(
-            kept ->
-                new MemberOutcome.Conflict(
-                    "another node was asked to leave at the same time, and too few nodes would remain if both left; check the members and try again"));
+        .thenApply(kept ->
+            new MemberOutcome.Conflict(
+                "another node was asked to leave at the same time, and too few nodes would remain if both left; check the members and try again"));
   }
 
   /**
@@ -220,13 +215,12 @@ public record MemberAdmin(
   CompletionStage<RingKeeper.ChangeResult> change(RingChange change) {
     CompletionStage<RingKeeper.ChangeResult> kept =
         ask(replyTo -> new RingKeeper.Change(change, replyTo));
-    return kept.thenApply(
-        answer -> {
-          if (!answer.problem().isEmpty()) {
-            throw new IllegalStateException("cannot store the ring: " + answer.problem());
-          }
-          return answer;
-        });
+    return kept.thenApply(answer -> {
+      if (!answer.problem().isEmpty()) {
+        throw new IllegalStateException("cannot store the ring: " + answer.problem());
+      }
+      return answer;
+    });
   }
 
   /** Raises the feature level if {@code now} allows it, and returns the resulting state. */
@@ -235,13 +229,12 @@ public record MemberAdmin(
       return CompletableFuture.completedFuture(now);
     }
     CompletionStage<FeatureLevel> kept = ask(RingKeeper.RaiseFeatureLevel::new);
-    return kept.thenApply(
-        level -> {
-          if (level.number() < now.newestLevel()) {
-            throw new IllegalStateException("cannot store the feature level; check the disk");
-          }
-          return new ClusterReport.Upgrade(level.number(), now.newestLevel(), List.of());
-        });
+    return kept.thenApply(level -> {
+      if (level.number() < now.newestLevel()) {
+        throw new IllegalStateException("cannot store the feature level; check the disk");
+      }
+      return new ClusterReport.Upgrade(level.number(), now.newestLevel(), List.of());
+    });
   }
 
   private <T> CompletionStage<T> ask(Function<ActorRef<T>, RingKeeper.Command> command) {

@@ -63,11 +63,10 @@ public final class NodeReports {
     for (NodeId node : view.peers().keySet()) {
       of(node)
           .toCompare()
-          .forEach(
-              (partner, count) -> {
-                lacking.merge(partner, count, Long::sum);
-                lacking.merge(node, count, Long::sum);
-              });
+          .forEach((partner, count) -> {
+            lacking.merge(partner, count, Long::sum);
+            lacking.merge(node, count, Long::sum);
+          });
     }
     return lacking;
   }

@@ -116,12 +116,11 @@ public enum NodeState {
   /** Returns an alert for each state that has lasted too long, except those of later releases. */
   public static List<Alert> alerts(String node, Collection<ClusterReport.State> states) {
     return states.stream()
-        .flatMap(
-            state ->
-                named(state.name())
-                    .filter(known -> state.seconds() >= known.limit.toSeconds())
-                    .map(known -> known.alert(node, state.detail()))
-                    .stream())
+        .flatMap(state ->
+            named(state.name())
+                .filter(known -> state.seconds() >= known.limit.toSeconds())
+                .map(known -> known.alert(node, state.detail()))
+                .stream())
         .toList();
   }
 

@@ -118,9 +118,8 @@ public record RepairReports(
   private CompletableFuture<List<RangeRepair>> progressOf(NodeId node) {
     return new DilatedRequests(peers, owners, timeLimits)
         .request(node, RangeMessage.RepairProgress::new, REPORT_MILLIS)
-        .thenApply(
-            reply ->
-                reply instanceof RangeMessage.Progress progress ? progress.ranges() : List.of());
+        .thenApply(reply ->
+            reply instanceof RangeMessage.Progress progress ? progress.ranges() : List.of());
   }
 
   /**

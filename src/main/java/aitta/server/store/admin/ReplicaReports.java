@@ -110,13 +110,12 @@ public record ReplicaReports(
             Empty.INSTANCE,
             RESERVE_TIMEOUT_MILLIS,
             executor)
-        .thenCompose(
-            responses -> {
-              StopReport report = responses.byNode().get(node);
-              return report == null
-                  ? checkWithoutReservation(responses.missing().get(0))
-                  : CompletableFuture.completedStage(report);
-            });
+        .thenCompose(responses -> {
+          StopReport report = responses.byNode().get(node);
+          return report == null
+              ? checkWithoutReservation(responses.missing().get(0))
+              : CompletableFuture.completedStage(report);
+        });
   }
 
   private CompletionStage<StopReport> checkWithoutReservation(MissingNode target) {
@@ -125,13 +124,12 @@ public record ReplicaReports(
           StopReservation.refusal(target.node(), target.toString(), List.of(target)));
     }
     return okToStop(target.node())
-        .thenApply(
-            report -> {
-              Set<MissingNode> missing = new LinkedHashSet<>(report.missing());
-              missing.add(target);
-              return new StopReport(
-                  report.node(), report.ok(), report.obstacles(), List.copyOf(missing));
-            });
+        .thenApply(report -> {
+          Set<MissingNode> missing = new LinkedHashSet<>(report.missing());
+          missing.add(target);
+          return new StopReport(
+              report.node(), report.ok(), report.obstacles(), List.copyOf(missing));
+        });
   }
 
   /** Checks before it claims, so that a node that must not stop never blocks one that may. */
@@ -140,11 +138,10 @@ public record ReplicaReports(
     Supplier<CompletionStage<StopReport>> confirm =
         () -> surveyFor(self).thenApply(last -> last.okToStop(self, first));
     return check(self, first)
-        .thenCompose(
-            report ->
-                report.ok()
-                    ? local.reservation().claim(confirm)
-                    : CompletableFuture.completedStage(report));
+        .thenCompose(report ->
+            report.ok()
+                ? local.reservation().claim(confirm)
+                : CompletableFuture.completedStage(report));
   }
 
   /** Cancels a node's reservation, and returns whether the node has confirmed that. */
@@ -161,11 +158,9 @@ public record ReplicaReports(
   private CompletionStage<ReplicaSurvey> surveyFor(String claimant) {
     return control
         .askAll(TOPIC, claimant, NODE_TIMEOUT_MILLIS, executor)
-        .thenApply(
-            nodes ->
-                new ReplicaSurvey(
-                    IntStream.range(0, owners.ranges()).mapToObj(owners::replicaSet).toList(),
-                    nodes));
+        .thenApply(nodes ->
+            new ReplicaSurvey(
+                IntStream.range(0, owners.ranges()).mapToObj(owners::replicaSet).toList(), nodes));
   }
 
   private CompletionStage<NodeReplicas> ofThisNode(String claimant) {

@@ -97,11 +97,8 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
     List<String> others = owners(set).stream().filter(id -> !id.equals(stopped)).toList();
     List<String> problems =
         others.stream()
-            .flatMap(
-                owner ->
-                    problem(owner, set, earlier)
-                        .or(() -> linkProblem(owner, others, stopped))
-                        .stream())
+            .flatMap(owner ->
+                problem(owner, set, earlier).or(() -> linkProblem(owner, others, stopped)).stream())
             .toList();
     int left = others.size() - problems.size();
     int needed = set.majority();
@@ -143,14 +140,10 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
   private Optional<String> linkProblem(String owner, List<String> others, String stopped) {
     return others.stream()
         .filter(other -> nodes.byNode().containsKey(other) && !isLinked(owner, other))
-        .filter(
-            other ->
-                nodes.byNode().keySet().stream()
-                    .noneMatch(
-                        relay ->
-                            !relay.equals(stopped)
-                                && isLinked(owner, relay)
-                                && isLinked(relay, other)))
+        .filter(other ->
+            nodes.byNode().keySet().stream()
+                .noneMatch(relay ->
+                    !relay.equals(stopped) && isLinked(owner, relay) && isLinked(relay, other)))
         .findFirst()
         .map(other -> owner + " would not reach " + other);
   }
@@ -219,10 +212,9 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
   private boolean lacksSnapshotSource(ReplicaSet set) {
     List<String> sources =
         reporting(set).stream()
-            .filter(
-                owner ->
-                    progress(owner, set).isIntact()
-                        || progress(owner, set).equals(ReplicaProgress.UNKNOWN))
+            .filter(owner ->
+                progress(owner, set).isIntact()
+                    || progress(owner, set).equals(ReplicaProgress.UNKNOWN))
             .toList();
     return !sources.isEmpty() && sources.stream().allMatch(owner -> isBlocked(owner, set));
   }

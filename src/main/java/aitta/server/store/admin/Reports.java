@@ -107,10 +107,8 @@ public final class Reports {
         new ArrayList<>(named(NeededNodes.ofMoves(ring, reasons::containsKey), reasons::get));
     ring.members().keySet().stream()
         .filter(ring::isHeldBack)
-        .map(
-            id ->
-                new HeldUpBy(
-                    id.value(), HeldUpBy.Reason.TOO_FEW_OTHERS, ring.rangesOwnedBy(id).size()))
+        .map(id ->
+            new HeldUpBy(id.value(), HeldUpBy.Reason.TOO_FEW_OTHERS, ring.rangesOwnedBy(id).size()))
         .forEach(all::add);
     return all;
   }

@@ -44,12 +44,11 @@ public record Rollbacks(
     List<Alert> alerts = new ArrayList<>();
     directory
         .rollback()
-        .ifPresent(
-            evidence -> {
-              String text =
-                  "The disk of %s was rolled back without 'aitta mark-restored': %s. Acknowledged writes may be lost. Start all nodes, and then run 'aitta repair --accept-loss'.";
-              alerts.add(Alert.critical("rolled-back", node, text.formatted(node, evidence)));
-            });
+        .ifPresent(evidence -> {
+          String text =
+              "The disk of %s was rolled back without 'aitta mark-restored': %s. Acknowledged writes may be lost. Start all nodes, and then run 'aitta repair --accept-loss'.";
+          alerts.add(Alert.critical("rolled-back", node, text.formatted(node, evidence)));
+        });
     int ranges = logs.states().diverged().size();
     if (ranges > 0) {
       String text =

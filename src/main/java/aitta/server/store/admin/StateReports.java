@@ -95,13 +95,12 @@ public final class StateReports {
     }
     long phaseSeconds = TimeUnit.NANOSECONDS.toSeconds(now - last.sinceNanos());
     evident(view, node, last.phase(), report)
-        .forEach(
-            (state, detail) -> {
-              if (!state.isAmong(states)) {
-                long seconds = NodeState.PHASES.contains(state) ? phaseSeconds : 0;
-                states.add(new ClusterReport.State(state.label(), seconds, detail));
-              }
-            });
+        .forEach((state, detail) -> {
+          if (!state.isAmong(states)) {
+            long seconds = NodeState.PHASES.contains(state) ? phaseSeconds : 0;
+            states.add(new ClusterReport.State(state.label(), seconds, detail));
+          }
+        });
     return states;
   }
 

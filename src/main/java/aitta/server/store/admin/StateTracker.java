@@ -57,12 +57,9 @@ public final class StateTracker {
       }
     }
     return active.entrySet().stream()
-        .map(
-            one ->
-                new ClusterReport.State(
-                    one.getKey().label(),
-                    one.getValue().seconds(nowNanos),
-                    one.getValue().detail()))
+        .map(one ->
+            new ClusterReport.State(
+                one.getKey().label(), one.getValue().seconds(nowNanos), one.getValue().detail()))
         .toList();
   }
 

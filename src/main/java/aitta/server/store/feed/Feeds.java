@@ -466,9 +466,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
         applyEffects(followed);
       } else {
         List.copyOf(followed.bucket().readers())
-            .forEach(
-                reader ->
-                    end(Objects.requireNonNull(clients.get(reader)), FeedOutcome.Expired.INSTANCE));
+            .forEach(reader ->
+                end(Objects.requireNonNull(clients.get(reader)), FeedOutcome.Expired.INSTANCE));
       }
     }
     return this;

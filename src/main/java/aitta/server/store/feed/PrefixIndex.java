@@ -40,8 +40,7 @@ final class PrefixIndex {
   void each(byte[] name, Consumer<BucketReader> action) {
     byLength
         .headMap(name.length, true)
-        .forEach(
-            (length, alike) ->
-                alike.getOrDefault(ByteBuffer.wrap(name, 0, length), Set.of()).forEach(action));
+        .forEach((length, alike) ->
+            alike.getOrDefault(ByteBuffer.wrap(name, 0, length), Set.of()).forEach(action));
   }
 }

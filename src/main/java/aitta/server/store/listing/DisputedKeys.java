@@ -67,14 +67,13 @@ record DisputedKeys(
     }
     return submit
         .apply(new Request.Read(request.keyOf(entry), ConsistencyLevel.QUORUM, true, left.get()))
-        .thenAccept(
-            outcome -> {
-              if (outcome instanceof Outcome.ReadDone done) {
-                reads.put(entry.name(), done);
-              } else {
-                hasFailed.set(true);
-              }
-            });
+        .thenAccept(outcome -> {
+          if (outcome instanceof Outcome.ReadDone done) {
+            reads.put(entry.name(), done);
+          } else {
+            hasFailed.set(true);
+          }
+        });
   }
 
   /** Replaces the entries that were read again, and omits those whose keys are absent. */

@@ -167,13 +167,12 @@ final class ListingRound {
       tried.computeIfAbsent(range, any -> new HashSet<>()).add(next.get());
       byNode.computeIfAbsent(next.get(), node -> new ArrayList<>()).add(range);
     }
-    byNode.forEach(
-        (node, its) -> {
-          for (int at = 0; at < its.size(); at += MAX_RANGES) {
-            List<Integer> part = its.subList(at, Math.min(its.size(), at + MAX_RANGES));
-            portions.put(++lastPortion, new Portion(node, part, from, replaced));
-          }
-        });
+    byNode.forEach((node, its) -> {
+      for (int at = 0; at < its.size(); at += MAX_RANGES) {
+        List<Integer> part = its.subList(at, Math.min(its.size(), at + MAX_RANGES));
+        portions.put(++lastPortion, new Portion(node, part, from, replaced));
+      }
+    });
   }
 
   private Stream<NodeId> untried(int range) {
@@ -267,10 +266,8 @@ final class ListingRound {
       return;
     }
     Stream.concat(replacements.stream(), hedged.values().stream().filter(one -> one.replaces(slow)))
-        .forEach(
-            one ->
-                one.ranges.forEach(
-                    range -> Objects.requireNonNull(tried.get(range)).remove(one.node)));
+        .forEach(one ->
+            one.ranges.forEach(range -> Objects.requireNonNull(tried.get(range)).remove(one.node)));
     asked += 1 - (int) replacements.stream().filter(one -> one.asked).count();
     portions.values().removeAll(replacements);
     hedged.values().removeIf(one -> one.replaces(slow));

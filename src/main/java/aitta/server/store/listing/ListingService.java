@@ -31,8 +31,7 @@ public record ListingService(
                 replyTo -> new Listings.Submit(request, tenant, replyTo),
                 request.timeout().plus(GRACE),
                 scheduler))
-        .exceptionally(
-            timeout ->
-                new ListOutcome.Incomplete("this node did not finish the page in time; try again"));
+        .exceptionally(timeout ->
+            new ListOutcome.Incomplete("this node did not finish the page in time; try again"));
   }
 }

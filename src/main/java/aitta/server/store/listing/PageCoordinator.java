@@ -106,10 +106,8 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
 
   /** Creates the actor's behavior for a bucket whose keys are distributed by {@code spread}. */
   static Behavior<Command> create(Listings.Setup setup, Listings.Submit page, Spread spread) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new PageCoordinator(context, timers, setup, page, spread)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new PageCoordinator(context, timers, setup, page, spread)));
   }
 
   @Override
@@ -191,13 +189,11 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   private List<RangeOwners> leadersFirst(String bucket) {
     Set<Integer> its = Set.copyOf(spread.rangesOf(bucket, routes.size()));
     return routes.stream()
-        .map(
-            route ->
-                RangeOwners.of(
-                    route,
-                    Comparator.comparing(
-                        owner -> !owner.equals(setup.leaders().apply(route.range()))),
-                    its.contains(route.range()) ? 1 : 0))
+        .map(route ->
+            RangeOwners.of(
+                route,
+                Comparator.comparing(owner -> !owner.equals(setup.leaders().apply(route.range()))),
+                its.contains(route.range()) ? 1 : 0))
         .toList();
   }
 
@@ -211,12 +207,9 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
         Comparator.comparing((NodeId owner) -> lacks.getOrDefault(owner, 0L))
             .thenComparing(owner -> !owner.equals(shared.self()));
     return routes.stream()
-        .map(
-            route ->
-                RangeOwners.of(
-                    route,
-                    order.thenComparing(route.remote()::contains),
-                    r.of(route.owners().size())))
+        .map(route ->
+            RangeOwners.of(
+                route, order.thenComparing(route.remote()::contains), r.of(route.owners().size())))
         .toList();
   }
 

@@ -125,15 +125,14 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
 
   private Behavior<Job> worker(ActorRef<Command> parent) {
     Behavior<Job> worker =
-        Behaviors.receiveMessage(
-            job -> {
-              try {
-                job.read().replyTo().tell(list(job));
-              } finally {
-                parent.tell(JobDone.INSTANCE);
-              }
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(job -> {
+          try {
+            job.read().replyTo().tell(list(job));
+          } finally {
+            parent.tell(JobDone.INSTANCE);
+          }
+          return Behaviors.same();
+        });
     return Behaviors.supervise(worker).onFailure(SupervisorStrategy.restart());
   }
 

@@ -51,13 +51,12 @@ public final class Quotas {
               run.with(
                   commands.limited(
                       run.commands(), explain(quota, client), quota.scriptAllowance())))
-          .thenApply(
-              outcome -> {
-                if (outcome instanceof Outcome.CommandsDone done) {
-                  count(quota, commands.refusalsIn(done.reply()));
-                }
-                return outcome;
-              });
+          .thenApply(outcome -> {
+            if (outcome instanceof Outcome.CommandsDone done) {
+              count(quota, commands.refusalsIn(done.reply()));
+            }
+            return outcome;
+          });
     }
     if (quota == null || !QuotaPolicy.storesValue(request)) {
       return engines.apply(request);
@@ -121,18 +120,16 @@ public final class Quotas {
     List<String> readable = client.readable();
     return new QuotaReport(
         all().stream()
-            .filter(
-                quota ->
-                    maySeeUsage(client, quota.scope())
-                        || readable.stream().anyMatch(p -> p.startsWith(quota.scope().rowPrefix())))
-            .map(
-                quota ->
-                    new QuotaReport.Quota(
-                        quota.scope().toString(),
-                        quota.limitBytes(),
-                        maySeeUsage(client, quota.scope()) ? quota.usage().bytes() : null,
-                        quota.isReached(),
-                        quota.usage().staleRanges()))
+            .filter(quota ->
+                maySeeUsage(client, quota.scope())
+                    || readable.stream().anyMatch(p -> p.startsWith(quota.scope().rowPrefix())))
+            .map(quota ->
+                new QuotaReport.Quota(
+                    quota.scope().toString(),
+                    quota.limitBytes(),
+                    maySeeUsage(client, quota.scope()) ? quota.usage().bytes() : null,
+                    quota.isReached(),
+                    quota.usage().staleRanges()))
             .sorted(Comparator.comparing(QuotaReport.Quota::scope))
             .toList());
   }

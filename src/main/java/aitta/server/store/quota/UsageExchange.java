@@ -113,15 +113,14 @@ public final class UsageExchange {
         responses.add(
             control
                 .ask(node, TOPIC, Topic.Empty.INSTANCE, TIMEOUT_MILLIS)
-                .handle(
-                    (outcome, failure) -> {
-                      reports.put(
-                          node,
-                          outcome instanceof ControlOutcome.Responded<ReplicaUsage> responded
-                              ? responded.value()
-                              : ReplicaUsage.NONE);
-                      return awaited.remove(node);
-                    })
+                .handle((outcome, failure) -> {
+                  reports.put(
+                      node,
+                      outcome instanceof ControlOutcome.Responded<ReplicaUsage> responded
+                          ? responded.value()
+                          : ReplicaUsage.NONE);
+                  return awaited.remove(node);
+                })
                 .toCompletableFuture());
       }
     }

@@ -80,10 +80,8 @@ public final class BulkDeletion {
 
   static Behavior<Command> create(
       ActorRef<ClusterSharding.ShardCommand> shard, DeletionRunner.Access store) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new BulkDeletion(context, timers, shard, store).empty()));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new BulkDeletion(context, timers, shard, store).empty()));
   }
 
   private BulkDeletion(

@@ -103,10 +103,9 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
 
   public static Behavior<Command> create(
       Entities entities, DeletionRunner.Access store, ShareStatistics statistics) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new DeletionDispatcher(context, timers, entities, store, statistics)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new DeletionDispatcher(context, timers, entities, store, statistics)));
   }
 
   private DeletionDispatcher(

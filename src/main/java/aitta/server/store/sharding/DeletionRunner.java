@@ -99,10 +99,9 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
 
   static Behavior<Command> create(
       DeletionJob job, Access store, ActorRef<DeletionReport> reportTo) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new DeletionRunner(context, timers, job, store, reportTo).proceed()));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new DeletionRunner(context, timers, job, store, reportTo).proceed()));
   }
 
   private DeletionRunner(

@@ -65,19 +65,18 @@ public record Deletions(
                 replyTo -> new DeletionDispatcher.Start(job, tenant, deadlineNanos, replyTo),
                 nodes.timeLimits().deletionResponse(),
                 scheduler))
-        .thenApply(
-            response -> {
-              if (response instanceof DeletionDispatcher.Started started) {
-                return new NodeReply.Given<>(started.report());
-              }
-              if (!(response instanceof DeletionDispatcher.Refused)) {
-                throw Invariant.unexpectedType(DeletionDispatcher.StartResponse.class, response);
-              }
-              return response == DeletionDispatcher.Refused.TOO_MANY
-                  ? new NodeReply.Given<>(null)
-                  : new NodeReply.NotReady<>(
-                      "this node was too slow to start the deletion; nothing was deleted, try again");
-            });
+        .thenApply(response -> {
+          if (response instanceof DeletionDispatcher.Started started) {
+            return new NodeReply.Given<>(started.report());
+          }
+          if (!(response instanceof DeletionDispatcher.Refused)) {
+            throw Invariant.unexpectedType(DeletionDispatcher.StartResponse.class, response);
+          }
+          return response == DeletionDispatcher.Refused.TOO_MANY
+              ? new NodeReply.Given<>(null)
+              : new NodeReply.NotReady<>(
+                  "this node was too slow to start the deletion; nothing was deleted, try again");
+        });
   }
 
   /**
@@ -97,13 +96,12 @@ public record Deletions(
     // An outsider may use the entities of another Pekko cluster, so an empty entity proves nothing.
     boolean sharesEntities = !isOutsider.test(origin.get());
     return askEntity(id)
-        .thenCompose(
-            response ->
-                response.orElse(null) instanceof BulkDeletion.Progress progress
-                    ? CompletableFuture.completedStage(new NodeReply.Given<>(progress.report()))
-                    : askOrigin(origin.get(), id)
-                        .thenApply(
-                            found -> ofShardedJob(sharesEntities && response.isPresent(), found)));
+        .thenCompose(response ->
+            response.orElse(null) instanceof BulkDeletion.Progress progress
+                ? CompletableFuture.completedStage(new NodeReply.Given<>(progress.report()))
+                : askOrigin(origin.get(), id)
+                    .thenApply(
+                        found -> ofShardedJob(sharesEntities && response.isPresent(), found)));
   }
 
   private static NodeReply<DeletionReport> ofLocalJob(

@@ -58,10 +58,9 @@ public final class RangeSteward extends AbstractBehavior<RangeSteward.Command> {
   private int nextOwner; // index in the replica set
 
   public static Behavior<Command> create(SharedContext shared, Intervals intervals, int range) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new RangeSteward(context, timers, shared, intervals, range)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new RangeSteward(context, timers, shared, intervals, range)));
   }
 
   private RangeSteward(

@@ -49,16 +49,15 @@ public final class ShardedEntities {
     system
         .dispatchers()
         .lookup(Supervision.STORAGE)
-        .execute(
-            () -> {
-              try {
-                init(intervals, store);
-              } catch (RuntimeException e) {
-                LOG.warn(
-                    "Cluster Sharding did not start; this node runs repairs and deletions locally: {}",
-                    e.toString());
-              }
-            });
+        .execute(() -> {
+          try {
+            init(intervals, store);
+          } catch (RuntimeException e) {
+            LOG.warn(
+                "Cluster Sharding did not start; this node runs repairs and deletions locally: {}",
+                e.toString());
+          }
+        });
   }
 
   private void init(RangeSteward.Intervals intervals, DeletionRunner.Access store) {

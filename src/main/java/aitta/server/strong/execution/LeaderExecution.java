@@ -617,11 +617,10 @@ public final class LeaderExecution {
     host.executed(answers.size());
     if (cleaning.isDue() && (answers.isEmpty() || !entry.isEmpty())) {
       try {
-        objects.atomically(
-            () -> {
-              cleaning.run(objects);
-              return null;
-            });
+        objects.atomically(() -> {
+          cleaning.run(objects);
+          return null;
+        });
       } catch (CorruptionException e) {
         // The store has noted the damage, and the cleanup resumes in onRowsFilled.
       }

@@ -64,11 +64,9 @@ public record Leadership(
 
   private List<Integer> transferableRanges() {
     return statistics.led().stream()
-        .filter(
-            range ->
-                owners.of(range).stream()
-                    .anyMatch(
-                        node -> phases.of(node) != Phase.DRAINING && owners.isReachable(node)))
+        .filter(range ->
+            owners.of(range).stream()
+                .anyMatch(node -> phases.of(node) != Phase.DRAINING && owners.isReachable(node)))
         .toList();
   }
 }

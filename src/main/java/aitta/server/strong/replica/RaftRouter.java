@@ -203,17 +203,16 @@ public record RaftRouter(
    */
   public CompletionStage<Map<Integer, ReplicaProgress>> progress(Duration timeout) {
     Map<Integer, CompletableFuture<ReplicaProgress>> all = new HashMap<>();
-    running.forEach(
-        (range, replica) ->
-            all.put(
-                range,
-                replica.isEmpty()
-                    ? CompletableFuture.completedFuture(ReplicaProgress.UNKNOWN)
-                    : Stages.direct(
-                            AskPattern.<RaftReplica.Command, ReplicaProgress>ask(
-                                replica.get(), RaftReplica.ReportProgress::new, timeout, scheduler))
-                        .exceptionally(timedOut -> ReplicaProgress.UNKNOWN)
-                        .toCompletableFuture()));
+    running.forEach((range, replica) ->
+        all.put(
+            range,
+            replica.isEmpty()
+                ? CompletableFuture.completedFuture(ReplicaProgress.UNKNOWN)
+                : Stages.direct(
+                        AskPattern.<RaftReplica.Command, ReplicaProgress>ask(
+                            replica.get(), RaftReplica.ReportProgress::new, timeout, scheduler))
+                    .exceptionally(timedOut -> ReplicaProgress.UNKNOWN)
+                    .toCompletableFuture()));
     return Stages.nonNullResults(all);
   }
 

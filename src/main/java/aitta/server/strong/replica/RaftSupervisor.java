@@ -125,28 +125,25 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
       IntFunction<TableId> tables,
       Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running,
       Consumer<Throwable> failures) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new RaftSupervisor(context, timers, setup, tables, running, failures)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new RaftSupervisor(context, timers, setup, tables, running, failures)));
   }
 
   /** Refuses the requests that were in the mailbox of a replica when it stopped. */
   private static Behavior<DeadLetter> refusingDeadLetters() {
-    return Behaviors.setup(
-        context -> {
-          context
-              .getSystem()
-              .eventStream()
-              .tell(new EventStream.Subscribe<>(DeadLetter.class, context.getSelf()));
-          return Behaviors.receiveMessage(
-              letter -> {
-                if (letter.message() instanceof RaftReplica.Command command) {
-                  RaftReplica.refuse(command);
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      context
+          .getSystem()
+          .eventStream()
+          .tell(new EventStream.Subscribe<>(DeadLetter.class, context.getSelf()));
+      return Behaviors.receiveMessage(letter -> {
+        if (letter.message() instanceof RaftReplica.Command command) {
+          RaftReplica.refuse(command);
+        }
+        return Behaviors.same();
+      });
+    });
   }
 
   @Override
@@ -279,12 +276,11 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
 
   private Behavior<Command> onViewChanged(ViewChanged changed) {
     RaftReplica.Command notice = new RaftReplica.ReachabilityChanged(changed.reachable());
-    running.forEach(
-        (range, replica) -> {
-          if (changed.concerns(range, view)) {
-            replica.ifPresent(ready -> ready.tell(notice));
-          }
-        });
+    running.forEach((range, replica) -> {
+      if (changed.concerns(range, view)) {
+        replica.ifPresent(ready -> ready.tell(notice));
+      }
+    });
     view = changed;
     return this;
   }

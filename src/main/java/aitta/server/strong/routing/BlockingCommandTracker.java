@@ -170,10 +170,9 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
    * @param routers the actors that send each attempt to the leader
    */
   public static Behavior<Command> create(RoutingContext shared, RequestPool routers) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new BlockingCommandTracker(context, timers, shared, routers)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new BlockingCommandTracker(context, timers, shared, routers)));
   }
 
   @Override

@@ -43,10 +43,9 @@ public final class LeaderRouter extends RequestActor {
    *     requests for ranges without a reachable majority
    */
   public static Behavior<Command> create(Setup setup, RoutingContext shared, int maxWaiting) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new LeaderRouter(context, timers, setup, shared, maxWaiting)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new LeaderRouter(context, timers, setup, shared, maxWaiting)));
   }
 
   @Override

@@ -93,12 +93,11 @@ public final class RaftFormat {
   public static byte[] encode(Map<NodeId, Promise> promises) {
     Output out = new Output(16 + 24 * promises.size()).putVarint(promises.size());
     new TreeMap<>(promises)
-        .forEach(
-            (owner, promise) ->
-                out.putString(owner.value())
-                    .putVarint(promise.term())
-                    .putByte(promise.isVote() ? 1 : 0)
-                    .putVarint(promise.index()));
+        .forEach((owner, promise) ->
+            out.putString(owner.value())
+                .putVarint(promise.term())
+                .putByte(promise.isVote() ? 1 : 0)
+                .putVarint(promise.index()));
     return out.toBytes();
   }
 

@@ -32,11 +32,10 @@ public record StrongListing(RaftTables tables) implements ListingSource {
     // A leader that has just been confirmed needs no further proof that it is current.
     return tables
         .view(range, bytes(index + request.from()), bytes(to))
-        .passTo(
-            view ->
-                (request.ledOnly() ? view.isComplete() : view.isAuthoritative())
-                    ? new Scan(request.show(), index, view.rows(), tables.time(range, view.rows()))
-                    : null);
+        .passTo(view ->
+            (request.ledOnly() ? view.isComplete() : view.isAuthoritative())
+                ? new Scan(request.show(), index, view.rows(), tables.time(range, view.rows()))
+                : null);
   }
 
   private static final class Scan implements ListingScan {

@@ -31,13 +31,12 @@ public final class Stages {
   public static <K extends Comparable<K>, T> CompletableFuture<Map<K, T>> nonNullResults(
       Map<K, CompletableFuture<T>> stages) {
     return all(stages.values())
-        .thenApply(
-            done -> {
-              Map<K, T> results = new TreeMap<>();
-              stages.forEach((key, stage) -> results.put(key, stage.join()));
-              results.values().removeIf(Objects::isNull);
-              return results;
-            });
+        .thenApply(done -> {
+          Map<K, T> results = new TreeMap<>();
+          stages.forEach((key, stage) -> results.put(key, stage.join()));
+          results.values().removeIf(Objects::isNull);
+          return results;
+        });
   }
 
   /** Starts a request for each key at once, and returns their {@link #nonNullResults}. */

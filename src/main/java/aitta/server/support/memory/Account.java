@@ -276,13 +276,12 @@ public final class Account {
         return; // Most requests end like this, and need not search the waiting permits.
       }
     }
-    grantAfter(
-        () -> {
-          if (permit.onGranted != null) {
-            stopWaiting(permit);
-          }
-          free(permit, Math.max(0, permit.bytes - kept));
-        });
+    grantAfter(() -> {
+      if (permit.onGranted != null) {
+        stopWaiting(permit);
+      }
+      free(permit, Math.max(0, permit.bytes - kept));
+    });
     pool.resumeAccounts();
   }
 

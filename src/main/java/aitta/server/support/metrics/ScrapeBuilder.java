@@ -42,10 +42,9 @@ public class ScrapeBuilder {
   /** Adds a counter with one series per label value. */
   protected final void counters(String name, String help, String label, Map<?, Long> values) {
     CounterSnapshot.Builder counters = CounterSnapshot.builder().name(name).help(help);
-    values.forEach(
-        (of, value) ->
-            counters.dataPoint(
-                new CounterDataPointSnapshot(value, Labels.of(label, of.toString()), null, 0)));
+    values.forEach((of, value) ->
+        counters.dataPoint(
+            new CounterDataPointSnapshot(value, Labels.of(label, of.toString()), null, 0)));
     all.metricSnapshot(counters.build());
   }
 
@@ -64,10 +63,8 @@ public class ScrapeBuilder {
   /** Adds a gauge with one series per label value. */
   protected final void gauges(String name, String help, String label, Map<?, Long> values) {
     GaugeSnapshot.Builder gauges = GaugeSnapshot.builder().name(name).help(help);
-    values.forEach(
-        (of, value) ->
-            gauges.dataPoint(
-                new GaugeDataPointSnapshot(value, Labels.of(label, of.toString()), null)));
+    values.forEach((of, value) ->
+        gauges.dataPoint(new GaugeDataPointSnapshot(value, Labels.of(label, of.toString()), null)));
     all.metricSnapshot(gauges.build());
   }
 

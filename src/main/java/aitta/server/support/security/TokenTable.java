@@ -63,11 +63,10 @@ public final class TokenTable {
   List<String> warnings() {
     return entries()
         .map(entry -> Objects.requireNonNull(entry.principal()))
-        .flatMap(
-            owner ->
-                owner.grants().stream()
-                    .flatMap(grant -> grant.warning().stream())
-                    .map(warning -> "Token " + owner.id() + ": " + warning))
+        .flatMap(owner ->
+            owner.grants().stream()
+                .flatMap(grant -> grant.warning().stream())
+                .map(warning -> "Token " + owner.id() + ": " + warning))
         .distinct()
         .sorted()
         .toList();

@@ -54,11 +54,10 @@ public final class LoadSensor {
     void tick() {
       if (ticks.getAndIncrement() == 0) {
         long submitted = nanos.getAsLong();
-        dispatcher.execute(
-            () -> {
-              isLate = nanos.getAsLong() - submitted > LATE_NANOS;
-              ticks.set(0);
-            });
+        dispatcher.execute(() -> {
+          isLate = nanos.getAsLong() - submitted > LATE_NANOS;
+          ticks.set(0);
+        });
       }
     }
 

@@ -92,11 +92,10 @@ class ObjectRequestExecutorTest {
             reading(KEY),
             request(field, null, ALL, null));
     List<Notice> notices =
-        decided.decide(
-            objects -> {
-              requests.forEach(new ObjectRequestExecutor(objects, 3)::run);
-              return objects.takeNotices();
-            });
+        decided.decide(objects -> {
+          requests.forEach(new ObjectRequestExecutor(objects, 3)::run);
+          return objects.takeNotices();
+        });
     assertThat(notices)
         .extracting(notice -> ((Notice.Changed) notice).event())
         .containsExactly("set", "del", "hset", "hdel", "del");
@@ -130,23 +129,21 @@ class ObjectRequestExecutorTest {
 
   @Test
   void listIsRestoredElementByElement() {
-    decided.run(
-        store -> {
-          store.list(KEY).addLast(new byte[] {'b'});
-          store.list(KEY).addFirst(new byte[] {'a'});
-        });
+    decided.run(store -> {
+      store.list(KEY).addLast(new byte[] {'b'});
+      store.list(KEY).addFirst(new byte[] {'a'});
+    });
     List<Key> elements = new ArrayList<>();
     SavedObjects.visit(decided, decided.millis, (key, version) -> elements.add(key));
     Key copy = Key.of("b", "copy");
     assertDone(put(copy.part(PartKind.LIST, elements.get(1).part()), "b"));
     assertDone(put(copy.part(PartKind.LIST, elements.get(0).part()), "a"));
-    decided.run(
-        store -> {
-          assertThat(store.list(copy).count()).isEqualTo(2);
-          assertThat(store.list(copy).get(0)).containsExactly('a');
-          assertThat(store.list(copy).get(1)).containsExactly('b');
-          store.setValue(copy, new byte[0], ObjectStore.NEVER);
-        });
+    decided.run(store -> {
+      assertThat(store.list(copy).count()).isEqualTo(2);
+      assertThat(store.list(copy).get(0)).containsExactly('a');
+      assertThat(store.list(copy).get(1)).containsExactly('b');
+      store.setValue(copy, new byte[0], ObjectStore.NEVER);
+    });
     assertThat(put(copy.part(PartKind.LIST, elements.get(0).part()), "a"))
         .isEqualTo(new Outcome.WrongKind("a value"));
   }

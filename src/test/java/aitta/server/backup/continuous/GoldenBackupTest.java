@@ -123,14 +123,13 @@ class GoldenBackupTest {
           EVENTUAL,
           Siblings.of(new Version(new Dot(-5, 1), 1, false, false, 0, "text/plain", "", value)));
       WrittenRaftLog log = new WrittenRaftLog(node.store(), RANGE);
-      log.append(
-          store -> {
-            store.setValue(Key.of("strong", "a"), "value".getBytes(UTF_8), ObjectStore.NEVER);
-            store
-                .fields(Key.of("strong", "b"), ObjectType.MAP)
-                .put(new byte[] {'f'}, "field".getBytes(UTF_8));
-            store.list(Key.of("strong", "c")).addLast("element".getBytes(UTF_8));
-          });
+      log.append(store -> {
+        store.setValue(Key.of("strong", "a"), "value".getBytes(UTF_8), ObjectStore.NEVER);
+        store
+            .fields(Key.of("strong", "b"), ObjectType.MAP)
+            .put(new byte[] {'f'}, "field".getBytes(UTF_8));
+        store.list(Key.of("strong", "c")).addLast("element".getBytes(UTF_8));
+      });
       log.append(store -> {}); // An empty entry causes the previous entry to be applied.
       node.save("one-time", "n1");
       NodeIdentity identity = new NodeIdentity("barn", "ring-1", "n1", SavedNode.RANGES, 3);

@@ -228,12 +228,11 @@ class IncrementTest {
 
   private static Map<Key, List<Version>> live(Map<Key, Siblings> all) {
     Map<Key, List<Version>> live = new TreeMap<>();
-    all.forEach(
-        (key, held) -> {
-          if (held.hasLive(0)) {
-            live.put(key, held.versions());
-          }
-        });
+    all.forEach((key, held) -> {
+      if (held.hasLive(0)) {
+        live.put(key, held.versions());
+      }
+    });
     return live;
   }
 

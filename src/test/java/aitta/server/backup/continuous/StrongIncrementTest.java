@@ -161,12 +161,11 @@ class StrongIncrementTest {
       save(node, now);
       for (int entry = 0; entry < 51; entry++) {
         String prefix = entry + "-";
-        log.append(
-            store -> {
-              for (int i = 0; i < 1000; i++) {
-                store.setValue(Key.of("strong", prefix + i), bytes("2"), ObjectStore.NEVER);
-              }
-            });
+        log.append(store -> {
+          for (int i = 0; i < 1000; i++) {
+            store.setValue(Key.of("strong", prefix + i), bytes("2"), ObjectStore.NEVER);
+          }
+        });
       }
       log.append(store -> {});
       save(node, now.plusSeconds(60));

@@ -46,22 +46,20 @@ class InterruptedRestoreTest {
     List<ObjectType> types = List.of(ObjectType.SET, ObjectType.MAP);
     try (SavedNode node = new SavedNode(home, home, "n1", Clock.systemUTC())) {
       new WrittenRaftLog(node.store(), 5)
-          .append(
-              objects -> {
-                for (ObjectType type : types) {
-                  JOBS.forEach(job -> put(objects, Key.of("redis-0", type.name()), type, job));
-                }
-                put(objects, SAVED, ObjectType.MAP, "old");
-              });
+          .append(objects -> {
+            for (ObjectType type : types) {
+              JOBS.forEach(job -> put(objects, Key.of("redis-0", type.name()), type, job));
+            }
+            put(objects, SAVED, ObjectType.MAP, "old");
+          });
       node.save("monday", "n1");
     }
     Key other = Key.of("queues", "other");
-    rows.run(
-        objects -> {
-          types.forEach(type -> put(objects, Key.of("queues", type.name()), type, "newer"));
-          objects.setValue(COPY, new byte[1], 0);
-          put(objects, other, ObjectType.SET, "newer");
-        });
+    rows.run(objects -> {
+      types.forEach(type -> put(objects, Key.of("queues", type.name()), type, "newer"));
+      objects.setValue(COPY, new byte[1], 0);
+      put(objects, other, ObjectType.SET, "newer");
+    });
     EDGE.backend.makeStrong("queues");
     EDGE.backend.script = this::run;
     KeyRestorer restorer =
@@ -74,15 +72,14 @@ class InterruptedRestoreTest {
     int code = aitta.run("restore", backup, "--bucket", "redis-0", "--as", "queues", "--merge");
 
     assertThat(code).as(aitta.err()).isZero();
-    rows.run(
-        objects -> {
-          for (ObjectType type : types) {
-            assertThat(objects.fields(Key.of("queues", type.name()), type).count())
-                .isEqualTo(JOBS.size());
-          }
-          assertThat(objects.find(COPY).kind()).isEqualTo(ObjectType.MAP);
-          assertThat(objects.find(other)).isNotNull();
-        });
+    rows.run(objects -> {
+      for (ObjectType type : types) {
+        assertThat(objects.fields(Key.of("queues", type.name()), type).count())
+            .isEqualTo(JOBS.size());
+      }
+      assertThat(objects.find(COPY).kind()).isEqualTo(ObjectType.MAP);
+      assertThat(objects.find(other)).isNotNull();
+    });
   }
 
   private static void put(ObjectStore objects, Key key, ObjectType type, String field) {
@@ -124,13 +121,12 @@ class InterruptedRestoreTest {
   }
 
   private List<String> copied() {
-    return decide(
-        objects -> {
-          StoredList list = objects.list(COPY);
-          return IntStream.range(0, (int) list.count())
-              .mapToObj(index -> Key.encoded(list.get(index)))
-              .toList();
-        });
+    return decide(objects -> {
+      StoredList list = objects.list(COPY);
+      return IntStream.range(0, (int) list.count())
+          .mapToObj(index -> Key.encoded(list.get(index)))
+          .toList();
+    });
   }
 
   private CompletionStage<Outcome> run(Request request) {

@@ -56,9 +56,8 @@ class RestoredStrongKeysTest {
     for (int i = 0; i < 20; i++) {
       put(fresh, key, "new " + i);
       assertThat(kept)
-          .allSatisfy(
-              seen ->
-                  assertThat(putAfter(key, seen)).isInstanceOf(Outcome.PreconditionFailed.class));
+          .allSatisfy(seen ->
+              assertThat(putAfter(key, seen)).isInstanceOf(Outcome.PreconditionFailed.class));
     }
   }
 
@@ -77,12 +76,11 @@ class RestoredStrongKeysTest {
 
   @Test
   void restorePreservesVersionMetadataEvenIfEntriesAreReorderedOrRepeated() {
-    old.run(
-        objects -> {
-          objects.setValue(KEY, new byte[] {1}, "text/plain", "", 2 * LATER);
-          objects.list(Key.of("locks", "queue")).addLast(new byte[] {2});
-          objects.list(Key.of("locks", "queue")).addLast(new byte[] {3});
-        });
+    old.run(objects -> {
+      objects.setValue(KEY, new byte[] {1}, "text/plain", "", 2 * LATER);
+      objects.list(Key.of("locks", "queue")).addLast(new byte[] {2});
+      objects.list(Key.of("locks", "queue")).addLast(new byte[] {3});
+    });
     put(old, Key.of("locks", "map").inMap("f"), "4");
     put(old, Key.of("locks", "scores").inRanking("f"), "5");
     List<RestoreBatch.Entry> reversed = backup();

@@ -81,24 +81,22 @@ class BucketFailuresTest {
   /** Serves one request per connection until the test ends. */
   private BackupStorage serve(Responder responder) {
     Thread thread =
-        new Thread(
-            () -> {
-              while (!server.isClosed()) {
-                try (Socket socket = server.accept()) {
-                  BufferedReader in =
-                      new BufferedReader(
-                          new InputStreamReader(socket.getInputStream(), ISO_8859_1));
-                  List<String> head = in.lines().takeWhile(line -> !line.isEmpty()).toList();
-                  String text = String.join("\n", head).toLowerCase(Locale.ROOT);
-                  long body =
-                      Long.parseLong(text.replaceFirst("(?s).*content-length: (\\d+).*|.*", "0$1"));
-                  assertThat(in.skip(body)).isEqualTo(body);
-                  responder.respond(text, socket.getOutputStream());
-                } catch (IOException | UncheckedIOException e) {
-                  // The client has given up, or the test has ended.
-                }
-              }
-            });
+        new Thread(() -> {
+          while (!server.isClosed()) {
+            try (Socket socket = server.accept()) {
+              BufferedReader in =
+                  new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+              List<String> head = in.lines().takeWhile(line -> !line.isEmpty()).toList();
+              String text = String.join("\n", head).toLowerCase(Locale.ROOT);
+              long body =
+                  Long.parseLong(text.replaceFirst("(?s).*content-length: (\\d+).*|.*", "0$1"));
+              assertThat(in.skip(body)).isEqualTo(body);
+              responder.respond(text, socket.getOutputStream());
+            } catch (IOException | UncheckedIOException e) {
+              // The client has given up, or the test has ended.
+            }
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     return storage(TestLimits.WAIT, CREDENTIALS);
@@ -120,17 +118,15 @@ class BucketFailuresTest {
   void oneTimeBackupOutlastsAnOutageOfTheStore(@TempDir Path home) throws IOException {
     AtomicInteger uploads = new AtomicInteger();
     BackupStorage storage =
-        serve(
-            (head, out) -> {
-              if (head.startsWith("get")) {
-                byte[] empty = "<ListBucketResult/>".getBytes(US_ASCII);
-                writeHead(out, 200, empty.length);
-                out.write(empty);
-              } else if (uploads.incrementAndGet()
-                  > 4) { // The first four attempts get no response.
-                writeHead(out, 200, 0);
-              }
-            });
+        serve((head, out) -> {
+          if (head.startsWith("get")) {
+            byte[] empty = "<ListBucketResult/>".getBytes(US_ASCII);
+            writeHead(out, 200, empty.length);
+            out.write(empty);
+          } else if (uploads.incrementAndGet() > 4) { // The first four attempts get no response.
+            writeHead(out, 200, 0);
+          }
+        });
     try (SavedNode node = new SavedNode(home, storage, "n1", Clock.systemUTC())) {
       node.save("monday", "n1");
     }
@@ -187,12 +183,11 @@ class BucketFailuresTest {
   void downloadResumesWhereItsConnectionBroke() throws IOException {
     byte[] content = random(10_000);
     BackupStorage storage =
-        serve(
-            (head, out) -> {
-              int from = Integer.parseInt(head.replaceFirst("(?s).*bytes=(\\d+)-.*|.*", "0$1"));
-              writeHead(out, from == 0 ? 200 : 206, content.length - from);
-              out.write(content, from, Math.min(1_500, content.length - from));
-            });
+        serve((head, out) -> {
+          int from = Integer.parseInt(head.replaceFirst("(?s).*bytes=(\\d+)-.*|.*", "0$1"));
+          writeHead(out, from == 0 ? 200 : 206, content.length - from);
+          out.write(content, from, Math.min(1_500, content.length - from));
+        });
 
     try (InputStream file = storage.read("file")) {
       assertThat(file.readAllBytes()).isEqualTo(content);
@@ -202,11 +197,10 @@ class BucketFailuresTest {
   @Test
   void downloadFailsIfItCannotBeResumed() throws IOException {
     BackupStorage storage =
-        serve(
-            (head, out) -> {
-              writeHead(out, 200, 100); // The server ignores the range.
-              out.write(new byte[50]);
-            });
+        serve((head, out) -> {
+          writeHead(out, 200, 100); // The server ignores the range.
+          out.write(new byte[50]);
+        });
 
     try (InputStream file = storage.read("file")) {
       assertThatThrownBy(file::readAllBytes).isInstanceOf(StorageFailedException.class);
@@ -242,14 +236,13 @@ class BucketFailuresTest {
     Socket client =
         new AbortableTlsSockets(tls.getSocketFactory()).createSocket(plain, "store", 1, true);
     CompletableFuture<Void> writer =
-        Background.run(
-            () -> {
-              try {
-                client.getOutputStream().write(new byte[32 << 20]);
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        Background.run(() -> {
+          try {
+            client.getOutputStream().write(new byte[32 << 20]);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
     try (SSLSocket store =
         (SSLSocket) tls.getSocketFactory().createSocket(server.accept(), null, true)) {
       assertThat(store.getInputStream().read()).isZero();

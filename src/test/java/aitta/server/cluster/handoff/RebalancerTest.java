@@ -142,11 +142,10 @@ class RebalancerTest {
   /** Returns the ranges whose next replica set adds {@code newcomer}. */
   private List<Integer> rangesFor(NodeId newcomer) {
     return IntStream.range(0, RANGES)
-        .filter(
-            range ->
-                NextReplicaSet.in(ring, ring.replicaSetOf(range))
-                    .filter(next -> next.isOwner(newcomer))
-                    .isPresent())
+        .filter(range ->
+            NextReplicaSet.in(ring, ring.replicaSetOf(range))
+                .filter(next -> next.isOwner(newcomer))
+                .isPresent())
         .boxed()
         .toList();
   }

@@ -98,11 +98,10 @@ class StuckConnectionsTest {
     }
     system.terminate();
     await()
-        .until(
-            () -> {
-              passSeconds(5);
-              return system.whenTerminated().isCompleted();
-            });
+        .until(() -> {
+          passSeconds(5);
+          return system.whenTerminated().isCompleted();
+        });
   }
 
   @Test
@@ -188,11 +187,10 @@ class StuckConnectionsTest {
     stuck.check(0);
     respondJustAfter(() -> stuck.check(Duration.ofSeconds(20).toNanos()));
     await()
-        .until(
-            () ->
-                isQuarantined()
-                    || !association.isStreamActive(Association.ControlQueueIndex())
-                        && !association.isOrdinaryMessageStreamActive());
+        .until(() ->
+            isQuarantined()
+                || !association.isStreamActive(Association.ControlQueueIndex())
+                    && !association.isOrdinaryMessageStreamActive());
     assertThat(isQuarantined()).isFalse();
   }
 
@@ -209,11 +207,10 @@ class StuckConnectionsTest {
     system
         .dispatchers()
         .lookup("sockets")
-        .execute(
-            () -> {
-              held.complete(null);
-              released.join();
-            });
+        .execute(() -> {
+          held.complete(null);
+          released.join();
+        });
     try {
       await().until(held::isDone);
       timeout.run();
@@ -239,15 +236,14 @@ class StuckConnectionsTest {
   private String receiveUntil(String text, Runnable meanwhile) {
     List<StringBuilder> received = accepted.stream().map(any -> new StringBuilder()).toList();
     await()
-        .until(
-            () -> {
-              meanwhile.run();
-              for (int i = 0; i < accepted.size(); i++) {
-                InputStream in = accepted.get(i).getInputStream();
-                received.get(i).append(new String(in.readNBytes(in.available()), ISO_8859_1));
-              }
-              return isQuarantined() || received.toString().contains(text);
-            });
+        .until(() -> {
+          meanwhile.run();
+          for (int i = 0; i < accepted.size(); i++) {
+            InputStream in = accepted.get(i).getInputStream();
+            received.get(i).append(new String(in.readNBytes(in.available()), ISO_8859_1));
+          }
+          return isQuarantined() || received.toString().contains(text);
+        });
     return received.toString();
   }
 

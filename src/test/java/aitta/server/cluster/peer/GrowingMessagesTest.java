@@ -30,15 +30,14 @@ class GrowingMessagesTest {
 
   @Test
   void unknownTrailingBytesAreIgnored() {
-    samples.forEach(
-        (name, sent) -> {
-          byte[] bytes = PeerFormat.encode(sent);
-          byte[] grown = new Output(0).putRaw(bytes).putRaw(new byte[] {3, 9, 9}).toBytes();
-          assertThat(PeerFormat.decode(grown))
-              .as(name)
-              .usingRecursiveComparison(MessageSamples.byContent())
-              .isEqualTo(sent);
-        });
+    samples.forEach((name, sent) -> {
+      byte[] bytes = PeerFormat.encode(sent);
+      byte[] grown = new Output(0).putRaw(bytes).putRaw(new byte[] {3, 9, 9}).toBytes();
+      assertThat(PeerFormat.decode(grown))
+          .as(name)
+          .usingRecursiveComparison(MessageSamples.byContent())
+          .isEqualTo(sent);
+    });
   }
 
   /** Adds fields to every record in the message, including nested records and list elements. */
@@ -123,25 +122,24 @@ class GrowingMessagesTest {
   /** Truncates each message at every byte. Each decoded field must be either unchanged or empty. */
   @Test
   void truncatedMessageNeverDecodesToWrongFieldValues() {
-    samples.forEach(
-        (name, sent) -> {
-          byte[] bytes = PeerFormat.encode(sent);
-          int whole = 0;
-          for (int length = 0; length < bytes.length; length++) {
-            PeerMessage read = read(Arrays.copyOf(bytes, length));
-            if (read != null && read.getClass() == sent.message().getClass()) {
-              assertSameButMissing(name + ", " + length + " bytes", sent.message(), read);
-              whole++;
-            }
-          }
-          boolean endsWithOptional =
-              sent.message() instanceof EventualMessage.Fetch
-                  || sent.message() instanceof EventualMessage.Store
-                  || sent.message() instanceof EventualMessage.DataReply
-                  || sent.message() instanceof EventualMessage.DigestReply
-                  || sent.message() instanceof EventualMessage.ContextReply;
-          assertThat(whole > 0 || !endsWithOptional).as(name).isTrue();
-        });
+    samples.forEach((name, sent) -> {
+      byte[] bytes = PeerFormat.encode(sent);
+      int whole = 0;
+      for (int length = 0; length < bytes.length; length++) {
+        PeerMessage read = read(Arrays.copyOf(bytes, length));
+        if (read != null && read.getClass() == sent.message().getClass()) {
+          assertSameButMissing(name + ", " + length + " bytes", sent.message(), read);
+          whole++;
+        }
+      }
+      boolean endsWithOptional =
+          sent.message() instanceof EventualMessage.Fetch
+              || sent.message() instanceof EventualMessage.Store
+              || sent.message() instanceof EventualMessage.DataReply
+              || sent.message() instanceof EventualMessage.DigestReply
+              || sent.message() instanceof EventualMessage.ContextReply;
+      assertThat(whole > 0 || !endsWithOptional).as(name).isTrue();
+    });
   }
 
   private static PeerMessage read(byte[] bytes) {

@@ -80,9 +80,8 @@ final class MessageSamples {
   static Map<String, Envelope> envelopes() {
     Map<String, Envelope> all = new LinkedHashMap<>();
     messages()
-        .forEach(
-            (name, message) ->
-                all.put(name, new Envelope(NODE, 1_790_000_000_000L, 300_000, 2000, message)));
+        .forEach((name, message) ->
+            all.put(name, new Envelope(NODE, 1_790_000_000_000L, 300_000, 2000, message)));
     return all;
   }
 
@@ -144,9 +143,8 @@ final class MessageSamples {
             0,
             Map.of()));
     writes()
-        .forEach(
-            (name, write) ->
-                all.put("forward-" + name, new EventualMessage.Forward(7, write, 1500, SEEN)));
+        .forEach((name, write) ->
+            all.put("forward-" + name, new EventualMessage.Forward(7, write, 1500, SEEN)));
     all.put("full", new EventualMessage.DataReply(8, SET, true));
     all.put("known", new EventualMessage.DigestReply(9, SET.digest(), false));
     all.put("context", new EventualMessage.ContextReply(9, SEEN, true));
@@ -173,9 +171,8 @@ final class MessageSamples {
       all.put("refused-" + reason, new PeerMessage.Refused(13, reason, "because of ä"));
     }
     outcomes()
-        .forEach(
-            (name, outcome) ->
-                all.put("forwarded-" + name, new PeerMessage.Forwarded(14, outcome)));
+        .forEach((name, outcome) ->
+            all.put("forwarded-" + name, new PeerMessage.Forwarded(14, outcome)));
     return all;
   }
 
@@ -305,11 +302,10 @@ final class MessageSamples {
         new StrongMessage.ForwardToLeader(
             37, 17, write(restored, null, ConsistencyLevel.QUORUM), null, Tenant.SYSTEM));
     writes()
-        .forEach(
-            (name, write) ->
-                all.put(
-                    "ask-leader-" + name,
-                    new StrongMessage.ForwardToLeader(37, 17, write, null, Tenant.SYSTEM)));
+        .forEach((name, write) ->
+            all.put(
+                "ask-leader-" + name,
+                new StrongMessage.ForwardToLeader(37, 17, write, null, Tenant.SYSTEM)));
     return all;
   }
 

@@ -28,12 +28,11 @@ class PeerFormatTest {
 
   @Test
   void everyMessageTypeSurvivesEncodingAndDecoding() {
-    samples.forEach(
-        (name, sent) ->
-            assertThat(PeerFormat.decode(PeerFormat.encode(sent)))
-                .as(name)
-                .usingRecursiveComparison(MessageSamples.byContent())
-                .isEqualTo(sent));
+    samples.forEach((name, sent) ->
+        assertThat(PeerFormat.decode(PeerFormat.encode(sent)))
+            .as(name)
+            .usingRecursiveComparison(MessageSamples.byContent())
+            .isEqualTo(sent));
   }
 
   @Test
@@ -121,22 +120,21 @@ class PeerFormatTest {
   @Test
   void corruptBytesEitherDecodeOrThrowMalformedException() {
     Random random = new Random(20261122);
-    samples.forEach(
-        (name, envelope) -> {
-          byte[] bytes = PeerFormat.encode(envelope);
-          for (int round = 0; round < 2 * bytes.length; round++) {
-            byte[] damaged = bytes.clone();
-            damaged[round % bytes.length] = (byte) random.nextInt();
-            try {
-              Envelope read = PeerFormat.decode(damaged);
-              if (!(read.message() instanceof PeerMessage.Unreadable)) {
-                PeerFormat.encode(read);
-              }
-            } catch (MalformedException e) {
-              assertThat(e.getMessage()).as(name).isNotBlank();
-            }
+    samples.forEach((name, envelope) -> {
+      byte[] bytes = PeerFormat.encode(envelope);
+      for (int round = 0; round < 2 * bytes.length; round++) {
+        byte[] damaged = bytes.clone();
+        damaged[round % bytes.length] = (byte) random.nextInt();
+        try {
+          Envelope read = PeerFormat.decode(damaged);
+          if (!(read.message() instanceof PeerMessage.Unreadable)) {
+            PeerFormat.encode(read);
           }
-        });
+        } catch (MalformedException e) {
+          assertThat(e.getMessage()).as(name).isNotBlank();
+        }
+      }
+    });
   }
 
   /** The samples are messages in format 2. Changing their bytes requires a new format version. */

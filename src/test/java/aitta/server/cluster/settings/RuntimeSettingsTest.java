@@ -35,8 +35,7 @@ class RuntimeSettingsTest {
     assertThat(runtimeSettings.values()).hasSameSizeAs(RuntimeSetting.values());
     runtimeSettings
         .values()
-        .forEach(
-            (key, value) ->
-                assertThat(RuntimeSetting.validationError(key, value)).as(key).isNull());
+        .forEach((key, value) ->
+            assertThat(RuntimeSetting.validationError(key, value)).as(key).isNull());
   }
 }

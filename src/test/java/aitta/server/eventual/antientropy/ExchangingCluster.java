@@ -70,12 +70,11 @@ final class ExchangingCluster implements AutoCloseable {
   <T> ActorRef<T> spawn(Behavior<T> behavior) {
     CompletableFuture<ActorRef<T>> begun = new CompletableFuture<>();
     kit.spawn(
-        Behaviors.<T>setup(
-            context -> {
-              Behavior<T> started = Behavior.start(behavior, context);
-              begun.complete(context.getSelf());
-              return started;
-            }));
+        Behaviors.<T>setup(context -> {
+          Behavior<T> started = Behavior.start(behavior, context);
+          begun.complete(context.getSelf());
+          return started;
+        }));
     return begun.join();
   }
 

@@ -263,10 +263,8 @@ final class ExchangingNode implements LocalHandlers {
                   plannedReplicas)
               .withReplicaSets(
                   IntStream.range(0, RANGES)
-                      .mapToObj(
-                          range ->
-                              new ReplicaSet(
-                                  range, epoch, notOwned.contains(range) ? others : owners))
+                      .mapToObj(range ->
+                          new ReplicaSet(range, epoch, notOwned.contains(range) ? others : owners))
                       .toList());
     }
     return ring;

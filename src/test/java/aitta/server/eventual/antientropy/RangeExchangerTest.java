@@ -37,11 +37,10 @@ class RangeExchangerTest {
   private final Queue<Ended> ends = new ConcurrentLinkedQueue<>();
   private final ActorRef<Ended> ended =
       cluster.spawn(
-          Behaviors.receiveMessage(
-              end -> {
-                ends.add(end);
-                return Behaviors.same();
-              }));
+          Behaviors.receiveMessage(end -> {
+            ends.add(end);
+            return Behaviors.same();
+          }));
 
   @AfterEach
   void close() {
@@ -267,11 +266,10 @@ class RangeExchangerTest {
   private void passUntilEnded() {
     await()
         .pollInterval(Duration.ofMillis(2))
-        .until(
-            () -> {
-              cluster.pass(PAUSE);
-              return !ends.isEmpty();
-            });
+        .until(() -> {
+          cluster.pass(PAUSE);
+          return !ends.isEmpty();
+        });
   }
 
   private long fetches() {

@@ -25,11 +25,10 @@ class RangeStewardTest {
     start(7);
     passIntervals(4);
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(asked("n1")).isBetween(3L, 6L);
-              assertThat(asked("n2")).isBetween(3L, 6L);
-            });
+        .untilAsserted(() -> {
+          assertThat(asked("n1")).isBetween(3L, 6L);
+          assertThat(asked("n2")).isBetween(3L, 6L);
+        });
     assertThat(asked("n3")).isZero();
     assertThat(cluster.node("n1").asked)
         .allMatch(request -> ((RangeMessage.RangeMaintenanceRequest) request).range() == 7);

@@ -49,11 +49,10 @@ class RecoverySupervisorTest {
     cluster.node("n3").seen.put(RANGE, new PeerPosition(1, 11, 1));
     start();
     await()
-        .until(
-            () -> {
-              cluster.pass(Duration.ofMillis(100));
-              return !rollbacks.isEmpty();
-            });
+        .until(() -> {
+          cluster.pass(Duration.ofMillis(100));
+          return !rollbacks.isEmpty();
+        });
     assertThat(rollbacks).singleElement().asString().contains("n3", "range 3");
     assertThat(own.events).as("verdicts before the restart").isEmpty();
   }
@@ -78,11 +77,10 @@ class RecoverySupervisorTest {
     cluster.node("n3").be(RANGE, RecoveryState.CATCHING_UP);
     start();
     await()
-        .until(
-            () -> {
-              cluster.pass(Duration.ofMillis(500));
-              return compared("n2") >= 1 && compared("n3") >= 3;
-            });
+        .until(() -> {
+          cluster.pass(Duration.ofMillis(500));
+          return compared("n2") >= 1 && compared("n3") >= 3;
+        });
     assertThat(own.events).isEmpty();
     assertThat(compared("n2")).as("exchanges with the caught-up owner n2").isEqualTo(1);
   }
@@ -93,11 +91,10 @@ class RecoverySupervisorTest {
     cluster.node("n2").be(RANGE, RecoveryState.CATCHING_UP);
     start();
     await()
-        .until(
-            () -> {
-              cluster.pass(Duration.ofMillis(100));
-              return compared("n2") > 1;
-            });
+        .until(() -> {
+          cluster.pass(Duration.ofMillis(100));
+          return compared("n2") > 1;
+        });
     cluster.setBack(Duration.ofHours(1));
     cluster.node("n2").be(RANGE, RecoveryState.CAUGHT_UP);
     passUntil("caught up 3");
@@ -143,11 +140,10 @@ class RecoverySupervisorTest {
   private void expectRetriesWith(String node) {
     long before = compared(node);
     await()
-        .until(
-            () -> {
-              cluster.pass(Duration.ofSeconds(1));
-              return compared(node) > before + 2 || !own.events.isEmpty();
-            });
+        .until(() -> {
+          cluster.pass(Duration.ofSeconds(1));
+          return compared(node) > before + 2 || !own.events.isEmpty();
+        });
     assertThat(own.events).isEmpty();
   }
 
@@ -297,11 +293,10 @@ class RecoverySupervisorTest {
 
   private void passUntil(String said) {
     await()
-        .until(
-            () -> {
-              cluster.pass(Duration.ofMillis(500));
-              return own.events.contains(said);
-            });
+        .until(() -> {
+          cluster.pass(Duration.ofMillis(500));
+          return own.events.contains(said);
+        });
   }
 
   private ActorRef<RecoverySupervisor.Command> start() {

@@ -119,12 +119,11 @@ class RepairSchedulerTest {
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     scheduler.tell(new RepairScheduler.Begin(RANGE));
     await()
-        .until(
-            () -> {
-              cluster.pass(Duration.ofMillis(500));
-              // The key is repaired once on n1, and then on n3.
-              return report(scheduler).keysRepaired() == 2;
-            });
+        .until(() -> {
+          cluster.pass(Duration.ofMillis(500));
+          // The key is repaired once on n1, and then on n3.
+          return report(scheduler).keysRepaired() == 2;
+        });
     long compared = report(scheduler).keysCompared();
     scheduler.tell(new RepairScheduler.Begin(RANGE));
     await().until(() -> compared("n3") >= 3);
@@ -247,10 +246,8 @@ class RepairSchedulerTest {
 
   private long compared(String node) {
     return cluster.node(node).asked.stream()
-        .filter(
-            request ->
-                request instanceof RangeMessage.Compare compare
-                    && compare.mine().incarnation() != 0)
+        .filter(request ->
+            request instanceof RangeMessage.Compare compare && compare.mine().incarnation() != 0)
         .count();
   }
 
@@ -269,10 +266,9 @@ class RepairSchedulerTest {
     scheduler.tell(
         new RepairScheduler.Report(
             1,
-            DirectRef.of(
-                progress -> {
-                  throw new IllegalStateException("a bug");
-                })));
+            DirectRef.of(progress -> {
+              throw new IllegalStateException("a bug");
+            })));
     assertThat(caller.receiveMessage().end()).isInstanceOf(ExchangeStep.Failed.class);
   }
 

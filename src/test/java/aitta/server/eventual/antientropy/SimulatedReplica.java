@@ -151,22 +151,21 @@ final class SimulatedReplica {
       Map<Key, Siblings> there = peer.history.get((int) other.number());
       history
           .get((int) own.number())
-          .forEach(
-              (key, held) -> {
-                boolean isCollected =
-                    collected.values().stream()
-                        .flatMap(List::stream)
-                        .anyMatch(dead -> dead.key().equals(key));
-                if (!isCollected && !there.getOrDefault(key, Siblings.EMPTY).includes(held)) {
-                  throw new AssertionError(
-                      "the peer at feed position "
-                          + other
-                          + " lacks versions of "
-                          + key
-                          + " that this replica had at "
-                          + own);
-                }
-              });
+          .forEach((key, held) -> {
+            boolean isCollected =
+                collected.values().stream()
+                    .flatMap(List::stream)
+                    .anyMatch(dead -> dead.key().equals(key));
+            if (!isCollected && !there.getOrDefault(key, Siblings.EMPTY).includes(held)) {
+              throw new AssertionError(
+                  "the peer at feed position "
+                      + other
+                      + " lacks versions of "
+                      + key
+                      + " that this replica had at "
+                      + own);
+            }
+          });
       matches++;
     }
   }

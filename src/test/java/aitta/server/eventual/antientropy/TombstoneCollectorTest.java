@@ -112,11 +112,10 @@ class TombstoneCollectorTest {
     ranges.forEach(range -> first.be(range, RecoveryState.CAUGHT_UP));
     start("n1");
     await()
-        .until(
-            () -> {
-              pass(1);
-              return approvedRanges().equals(ranges);
-            });
+        .until(() -> {
+          pass(1);
+          return approvedRanges().equals(ranges);
+        });
   }
 
   private Set<Integer> approvedRanges() {
@@ -132,11 +131,10 @@ class TombstoneCollectorTest {
     cluster.node("n2").hints = new int[] {0};
     start("n1");
     await()
-        .until(
-            () -> {
-              pass(5);
-              return asked(RangeMessage.FindHints.class) >= 6;
-            });
+        .until(() -> {
+          pass(5);
+          return asked(RangeMessage.FindHints.class) >= 6;
+        });
     assertThat(held()).isEqualTo(3);
   }
 
@@ -146,11 +144,10 @@ class TombstoneCollectorTest {
     cluster.node("n3").silent = true;
     start("n1");
     await()
-        .until(
-            () -> {
-              pass(5);
-              return approvals() >= 6;
-            });
+        .until(() -> {
+          pass(5);
+          return approvals() >= 6;
+        });
     assertThat(held()).isEqualTo(3);
     assertThat(asked(RangeMessage.FindHints.class)).isZero();
   }
@@ -233,22 +230,20 @@ class TombstoneCollectorTest {
   private void awaitKeysLeft(int count) {
     SimulatedReplica replica = cluster.node("n3").replica;
     await()
-        .until(
-            () -> {
-              synchronized (replica) {
-                return replica.contents.size() == count;
-              }
-            });
+        .until(() -> {
+          synchronized (replica) {
+            return replica.contents.size() == count;
+          }
+        });
     cluster.settle();
   }
 
   private void passUntilGone() {
     await()
-        .until(
-            () -> {
-              pass(1);
-              return held() == 0;
-            });
+        .until(() -> {
+          pass(1);
+          return held() == 0;
+        });
   }
 
   private void pass(int seconds) {
@@ -268,13 +263,12 @@ class TombstoneCollectorTest {
 
   private long held() {
     return List.of("n1", "n2", "n3").stream()
-        .filter(
-            node -> {
-              SimulatedReplica replica = cluster.node(node).replica;
-              synchronized (replica) {
-                return !replica.get(KEY).isEmpty();
-              }
-            })
+        .filter(node -> {
+          SimulatedReplica replica = cluster.node(node).replica;
+          synchronized (replica) {
+            return !replica.get(KEY).isEmpty();
+          }
+        })
         .count();
   }
 

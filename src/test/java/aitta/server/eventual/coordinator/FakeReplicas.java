@@ -439,13 +439,12 @@ final class FakeReplicas implements AutoCloseable {
 
   /** Advances time until no node has a request in progress. */
   void settle() {
-    passUntil(
-        () -> {
-          time.advance(Duration.ofMillis(10));
-          skip(Duration.ofSeconds(1));
-          return nodes.values().stream()
-              .allMatch(node -> node.peers.openCount() == 0 && node.running() == 0);
-        });
+    passUntil(() -> {
+      time.advance(Duration.ofMillis(10));
+      skip(Duration.ofSeconds(1));
+      return nodes.values().stream()
+          .allMatch(node -> node.peers.openCount() == 0 && node.running() == 0);
+    });
   }
 
   void assertEveryRequestWasAnsweredOnce() {

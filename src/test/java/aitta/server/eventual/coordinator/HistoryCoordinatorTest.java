@@ -147,10 +147,9 @@ class HistoryCoordinatorTest {
     write("a", putAt("everywhere", ConsistencyLevel.ALL, true));
     FakeReplicas.Node d = cluster.node("d");
     List<RequestActor.FromNode> digests = new CopyOnWriteArrayList<>();
-    cluster.network.holdWhere(
-        (to, envelope) ->
-            envelope.message() instanceof EventualMessage.DigestReply digest
-                && digests.add(new RequestActor.FromNode(envelope.from(), digest)));
+    cluster.network.holdWhere((to, envelope) ->
+        envelope.message() instanceof EventualMessage.DigestReply digest
+            && digests.add(new RequestActor.FromNode(envelope.from(), digest)));
     CompletableFuture<Outcome> outcome = d.submit(after("new", storedAt("a").seen()));
     cluster.passUntil(() -> digests.size() == cluster.owners.size());
 

@@ -60,11 +60,9 @@ class ReadTest {
     Outcome.ReadDone all =
         (Outcome.ReadDone) cluster.node("d").ask(read(ConsistencyLevel.ALL, true));
     assertThat(valuesOf(all.siblings())).containsExactly("one", "two");
-    cluster.passUntil(
-        () ->
-            cluster.owners.stream()
-                .allMatch(
-                    owner -> valuesOf(cluster.nodes.get(owner).replica.stored(KEY)).size() == 2));
+    cluster.passUntil(() ->
+        cluster.owners.stream()
+            .allMatch(owner -> valuesOf(cluster.nodes.get(owner).replica.stored(KEY)).size() == 2));
   }
 
   @Test
@@ -159,10 +157,8 @@ class ReadTest {
     cluster.network.silence(B);
     cluster.node("a").ask(putAt("v", ConsistencyLevel.QUORUM, true));
     cluster.network.wake(B);
-    cluster.network.holdWhere(
-        (to, envelope) ->
-            envelope.message() instanceof EventualMessage.DataReply data
-                && !data.siblings().isEmpty());
+    cluster.network.holdWhere((to, envelope) ->
+        envelope.message() instanceof EventualMessage.DataReply data && !data.siblings().isEmpty());
     var missed = (Outcome.QuorumNotMet) cluster.node("b").ask(read(ConsistencyLevel.QUORUM, true));
     assertThat(missed.received()).isEqualTo(missed.required());
     assertThat(missed.detail()).contains("got enough responses", "sent the current value");

@@ -124,12 +124,11 @@ class ReplicaSetChangeTest {
   @Test
   void forwardedWriteSucceedsIfItsCoordinatorLosesOwnershipDuringTheWrite() {
     AtomicReference<NodeId> before = new AtomicReference<>();
-    cluster.network.holdWhere(
-        (to, envelope) -> {
-          boolean stores = FakeNetwork.isStore(envelope);
-          before.compareAndSet(null, stores ? envelope.from() : null);
-          return stores;
-        });
+    cluster.network.holdWhere((to, envelope) -> {
+      boolean stores = FakeNetwork.isStore(envelope);
+      before.compareAndSet(null, stores ? envelope.from() : null);
+      return stores;
+    });
     CompletableFuture<Outcome> writing = cluster.node("d").submit(latest("value"));
     cluster.passUntil(() -> cluster.network.heldCount() == 2);
     List<String> now =

@@ -200,10 +200,9 @@ class StrongBucketTest {
     if (!seemsReachable) {
       cluster.takeAway("a");
     }
-    cluster.network.holdWhere(
-        (to, envelope) ->
-            envelope.message() instanceof StrongMessage.LeaderSuspected suspicion
-                && suspicion.leader().equals(dead));
+    cluster.network.holdWhere((to, envelope) ->
+        envelope.message() instanceof StrongMessage.LeaderSuspected suspicion
+            && suspicion.leader().equals(dead));
     CompletableFuture<Outcome> outcome = d.submit(WRITE);
     cluster.pass(Duration.ofMillis(100));
     assertThat(cluster.network.heldCount()).isPositive();
@@ -380,10 +379,9 @@ class StrongBucketTest {
   /** Keeps requests from reaching any leader, and returns the list to which they are added. */
   private List<PeerMessage> holdRequests() {
     List<PeerMessage> requests = new CopyOnWriteArrayList<>();
-    cluster.network.holdWhere(
-        (to, envelope) ->
-            envelope.message() instanceof StrongMessage.ForwardToLeader
-                && requests.add(envelope.message()));
+    cluster.network.holdWhere((to, envelope) ->
+        envelope.message() instanceof StrongMessage.ForwardToLeader
+            && requests.add(envelope.message()));
     return requests;
   }
 

@@ -119,14 +119,13 @@ class WriteTest {
     done(cluster.node("b").ask(put("newer")));
     cluster.network.release();
     AtomicBoolean isApproved = new AtomicBoolean();
-    cluster.network.holdWhere(
-        (to, envelope) -> {
-          if (envelope.message() instanceof PeerMessage.InProgress) {
-            d.aheadNanos.set(FakeReplicas.TIMEOUT.toNanos());
-          }
-          isApproved.compareAndSet(false, envelope.message() instanceof PeerMessage.Proceed);
-          return false;
-        });
+    cluster.network.holdWhere((to, envelope) -> {
+      if (envelope.message() instanceof PeerMessage.InProgress) {
+        d.aheadNanos.set(FakeReplicas.TIMEOUT.toNanos());
+      }
+      isApproved.compareAndSet(false, envelope.message() instanceof PeerMessage.Proceed);
+      return false;
+    });
     assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
     assertThat(isApproved).isFalse();
     assertThat(cluster.readAt("c")).containsExactly("newer");
@@ -138,12 +137,11 @@ class WriteTest {
    */
   private AtomicReference<NodeId> holdConfirmations() {
     AtomicReference<NodeId> working = new AtomicReference<>();
-    cluster.network.holdWhere(
-        (to, envelope) -> {
-          boolean isApproval = envelope.message() instanceof PeerMessage.Proceed;
-          working.compareAndSet(null, isApproval ? to : null);
-          return isApproval;
-        });
+    cluster.network.holdWhere((to, envelope) -> {
+      boolean isApproval = envelope.message() instanceof PeerMessage.Proceed;
+      working.compareAndSet(null, isApproval ? to : null);
+      return isApproval;
+    });
     return working;
   }
 
@@ -165,12 +163,11 @@ class WriteTest {
     Outcome.WriteDone before = done(cluster.node("a").ask(put("before")));
     for (Request.Write write : List.of(put("v"), after("w", before.seen()), addSibling("x"))) {
       AtomicReference<NodeId> working = new AtomicReference<>();
-      cluster.network.holdWhere(
-          (to, envelope) -> {
-            boolean isApproval = envelope.message() instanceof PeerMessage.Proceed;
-            working.compareAndSet(null, isApproval ? to : null);
-            return envelope.from().equals(working.get());
-          });
+      cluster.network.holdWhere((to, envelope) -> {
+        boolean isApproval = envelope.message() instanceof PeerMessage.Proceed;
+        working.compareAndSet(null, isApproval ? to : null);
+        return envelope.from().equals(working.get());
+      });
       done(cluster.node("d").ask(write));
       assertThat(cluster.network.heldCount()).isPositive();
       cluster.network.release();
@@ -253,11 +250,10 @@ class WriteTest {
    */
   @Test
   void overwriteKeepsVersionsUnknownToItsCoordinatorAfterItsDeadline() {
-    cluster.network.holdWhere(
-        (to, envelope) ->
-            to.equals(A)
-                && (FakeNetwork.isStore(envelope)
-                    || envelope.message() instanceof EventualMessage.ContextReply));
+    cluster.network.holdWhere((to, envelope) ->
+        to.equals(A)
+            && (FakeNetwork.isStore(envelope)
+                || envelope.message() instanceof EventualMessage.ContextReply));
     done(cluster.node("b").ask(put("missed")));
     CompletableFuture<Outcome> outcome = cluster.node("a").submit(put("late"));
     cluster.passUntil(() -> cluster.network.heldCount() > 1);
@@ -425,11 +421,10 @@ class WriteTest {
     FakeReplicas.Node d = cluster.node("d");
     AtomicReference<Envelope> refusal = new AtomicReference<>();
     cluster.node("b").sealed = true;
-    cluster.network.holdWhere(
-        (to, envelope) ->
-            envelope.message() instanceof PeerMessage.Refused
-                ? refusal.compareAndSet(null, envelope)
-                : envelope.message() instanceof PeerMessage.Forwarded);
+    cluster.network.holdWhere((to, envelope) ->
+        envelope.message() instanceof PeerMessage.Refused
+            ? refusal.compareAndSet(null, envelope)
+            : envelope.message() instanceof PeerMessage.Forwarded);
     CompletableFuture<Outcome> outcome = d.submit(addSibling("v"));
     cluster.passUntil(() -> refusal.get() != null);
     cluster.node("b").sealed = false;
@@ -464,14 +459,13 @@ class WriteTest {
       done(cluster.node("c").ask(addSibling("v" + i)));
     }
     AtomicBoolean isApproved = new AtomicBoolean();
-    cluster.network.holdWhere(
-        (to, envelope) -> {
-          if (envelope.message() instanceof PeerMessage.Proceed) {
-            cluster.network.silence(to);
-            isApproved.set(true);
-          }
-          return envelope.message() instanceof PeerMessage.Forwarded;
-        });
+    cluster.network.holdWhere((to, envelope) -> {
+      if (envelope.message() instanceof PeerMessage.Proceed) {
+        cluster.network.silence(to);
+        isApproved.set(true);
+      }
+      return envelope.message() instanceof PeerMessage.Forwarded;
+    });
     CompletableFuture<Outcome> outcome = cluster.node("d").submit(addSibling("one too many"));
     cluster.passUntil(() -> cluster.network.heldCount() == 1);
     done(cluster.node("c").ask(putAt("merged", ConsistencyLevel.ALL, true)));
@@ -643,13 +637,12 @@ class WriteTest {
   @Test
   void clientGetsAnOverloadErrorIfOwnersBecomeOverloadedDuringAForwardedWrite() {
     cluster.node("a").replica.refuse(Reason.OVERLOADED);
-    cluster.network.holdWhere(
-        (to, envelope) -> {
-          if (envelope.message() instanceof PeerMessage.Proceed) {
-            cluster.nodes.get(to).replica.refuse(Reason.OVERLOADED);
-          }
-          return false;
-        });
+    cluster.network.holdWhere((to, envelope) -> {
+      if (envelope.message() instanceof PeerMessage.Proceed) {
+        cluster.nodes.get(to).replica.refuse(Reason.OVERLOADED);
+      }
+      return false;
+    });
     assertThat(cluster.node("a").ask(FakeReplicas.addSibling("v")))
         .isInstanceOf(Outcome.Overloaded.class);
   }
@@ -658,15 +651,14 @@ class WriteTest {
   void writeWaitsWhileTheDisksOfAllOwnersAreStalled() {
     cluster.nodes.values().forEach(node -> node.replica.refuse(Reason.STALLED));
     AtomicInteger forwarded = new AtomicInteger();
-    cluster.network.holdWhere(
-        (to, envelope) -> {
-          // The disks recover only after the write has tried both other owners and started over.
-          if (envelope.message() instanceof EventualMessage.Forward
-              && forwarded.incrementAndGet() == 3) {
-            cluster.nodes.values().forEach(node -> node.replica.refuse(null));
-          }
-          return false;
-        });
+    cluster.network.holdWhere((to, envelope) -> {
+      // The disks recover only after the write has tried both other owners and started over.
+      if (envelope.message() instanceof EventualMessage.Forward
+          && forwarded.incrementAndGet() == 3) {
+        cluster.nodes.values().forEach(node -> node.replica.refuse(null));
+      }
+      return false;
+    });
     done(cluster.node("a").ask(latest("v")));
     assertThat(cluster.readAt("b")).containsExactly("v");
   }
@@ -686,12 +678,11 @@ class WriteTest {
     List.of(busy.split("")).forEach(owner -> cluster.node(owner).replica.refuse(Reason.OVERLOADED));
     AtomicInteger hints = new AtomicInteger();
     AtomicInteger versions = new AtomicInteger();
-    cluster.network.holdWhere(
-        (to, envelope) -> {
-          hints.addAndGet(envelope.message() instanceof EventualMessage.StoreHint ? 1 : 0);
-          versions.addAndGet(envelope.message() instanceof PeerMessage.Proceed ? 1 : 0);
-          return false;
-        });
+    cluster.network.holdWhere((to, envelope) -> {
+      hints.addAndGet(envelope.message() instanceof EventualMessage.StoreHint ? 1 : 0);
+      versions.addAndGet(envelope.message() instanceof PeerMessage.Proceed ? 1 : 0);
+      return false;
+    });
     CompletableFuture<Outcome> outcome =
         cluster.node("a").submit(within(put("v"), Duration.ofSeconds(30)));
     cluster.pass(Duration.ofSeconds(20));
@@ -709,13 +700,12 @@ class WriteTest {
     cluster.network.silence(A);
     done(cluster.node("b").ask(putAt("old", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
-    cluster.network.holdWhere(
-        (to, envelope) -> {
-          if (envelope.message() instanceof EventualMessage.ContextReply) {
-            cluster.node("a").replica.refuse(Reason.OVERLOADED);
-          }
-          return false;
-        });
+    cluster.network.holdWhere((to, envelope) -> {
+      if (envelope.message() instanceof EventualMessage.ContextReply) {
+        cluster.node("a").replica.refuse(Reason.OVERLOADED);
+      }
+      return false;
+    });
     done(cluster.node("a").ask(putAt("new", ConsistencyLevel.QUORUM, true)));
     assertThat(cluster.readAt("b")).containsExactly("new");
   }
@@ -886,14 +876,13 @@ class WriteTest {
     cluster.close();
     cluster = new FakeReplicas(4, 3, 1, 0);
     Set<NodeId> refusing = ConcurrentHashMap.newKeySet();
-    cluster.network.holdWhere(
-        (to, envelope) -> {
-          if (envelope.message() instanceof PeerMessage.Refused refused
-              && refused.reason() == Reason.OVERLOADED) {
-            refusing.add(envelope.from());
-          }
-          return false;
-        });
+    cluster.network.holdWhere((to, envelope) -> {
+      if (envelope.message() instanceof PeerMessage.Refused refused
+          && refused.reason() == Reason.OVERLOADED) {
+        refusing.add(envelope.from());
+      }
+      return false;
+    });
     done(cluster.node("d").ask(put("forwarded"))); // Node d then coordinates the write itself.
     assertThat(refusing).containsExactlyInAnyOrder(A, B, C);
     done(cluster.node("a").ask(put("local")));

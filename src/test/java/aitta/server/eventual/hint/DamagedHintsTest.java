@@ -79,11 +79,10 @@ class DamagedHintsTest {
           .until(() -> delivered() > HINTS && hints.statistics.damagedPlaces() > 0);
       await()
           .pollInterval(POLL_INTERVAL)
-          .until(
-              () -> {
-                int sent = targets.sent();
-                return delivered() > 3 * HINTS / 2 && sent == targets.sent();
-              });
+          .until(() -> {
+            int sent = targets.sent();
+            return delivered() > 3 * HINTS / 2 && sent == targets.sent();
+          });
       assertThat(delivered()).isLessThan(2 * HINTS);
       Key fresh = Key.of("z-bucket", "fresh");
       assertThat(HintsUnderTest.get(hints.store(fresh, set(0), A)))

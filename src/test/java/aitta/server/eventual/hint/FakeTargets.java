@@ -236,11 +236,9 @@ public final class FakeTargets implements PeerTransport, HintTargets {
       open = List.copyOf(unanswered);
       unanswered.clear();
     }
-    open.forEach(
-        message ->
-            reply(
-                message.to(),
-                new EventualMessage.Stored(message.store().id(), 0, true, false, 0, 0)));
+    open.forEach(message ->
+        reply(
+            message.to(), new EventualMessage.Stored(message.store().id(), 0, true, false, 0, 0)));
   }
 
   private void reply(NodeId from, PeerMessage.PeerResponse reply) {

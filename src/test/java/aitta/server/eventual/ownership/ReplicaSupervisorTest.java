@@ -258,10 +258,9 @@ class ReplicaSupervisorTest {
   }
 
   private Behavior<ReplicaGuardian.Command> replica(TableId table) {
-    return Behaviors.setup(
-        context -> {
-          threads.add(Thread.currentThread().getName());
-          return Behaviors.empty();
-        });
+    return Behaviors.setup(context -> {
+      threads.add(Thread.currentThread().getName());
+      return Behaviors.empty();
+    });
   }
 }

@@ -98,11 +98,10 @@ class RangeReplicaTest extends ReplicaFixture {
             VersionRequester.Refused.class,
             refused -> assertThat(refused.reason()).isEqualTo(Reason.INTERNAL_ERROR));
     await("the restarted replica to assign versions with a fresh writer id")
-        .until(
-            () ->
-                get(replica.assign(Writes.add(KEY, "third")).assigned())
-                        instanceof VersionRequester.Assigned assigned
-                    && ((AssignedVersion) assigned.outcome()).dot().writer() != first.writer());
+        .until(() ->
+            get(replica.assign(Writes.add(KEY, "third")).assigned())
+                    instanceof VersionRequester.Assigned assigned
+                && ((AssignedVersion) assigned.outcome()).dot().writer() != first.writer());
     assertThat(replica.fetch(other)).isEqualTo(impossible);
   }
 

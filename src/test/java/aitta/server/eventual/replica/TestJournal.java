@@ -140,14 +140,12 @@ public final class TestJournal extends Setup {
     FailureMode how = next;
     next = null;
     if (how != FailureMode.BEFORE_WRITING) {
-      messages.forEach(
-          message ->
-              CollectionConverters.asJava(message.payload())
-                  .forEach(
-                      event ->
-                          events
-                              .computeIfAbsent(event.persistenceId(), id -> new ArrayList<>())
-                              .add(event)));
+      messages.forEach(message ->
+          CollectionConverters.asJava(message.payload())
+              .forEach(event ->
+                  events
+                      .computeIfAbsent(event.persistenceId(), id -> new ArrayList<>())
+                      .add(event)));
     }
     if (how == null) {
       List<Optional<Exception>> written =

@@ -100,12 +100,11 @@ class ClientPortTest {
 
     accepted.get(0).answered();
     await()
-        .until(
-            () -> {
-              boolean isClosing = accepted.get(0).closeRequested.isDone();
-              clock.addAndGet(isClosing ? 0 : Duration.ofMillis(100).toNanos());
-              return isClosing;
-            });
+        .until(() -> {
+          boolean isClosing = accepted.get(0).closeRequested.isDone();
+          clock.addAndGet(isClosing ? 0 : Duration.ofMillis(100).toNanos());
+          return isClosing;
+        });
     assertThat(sockets.get(0).getInputStream().read()).isEqualTo(-1);
     echo(waiting);
     echo(sockets.get(1));
@@ -124,19 +123,15 @@ class ClientPortTest {
         connect();
       }
       await()
-          .until(
-              () -> {
-                system
-                    .actorSelection("/system/IO-TCP/selectors/*/*")
-                    .tell(new Identify(0), probe.getRef());
-                while (probe.msgAvailable()) {
-                  probe
-                      .expectMsgClass(ActorIdentity.class)
-                      .getActorRef()
-                      .ifPresent(socketActors::add);
-                }
-                return socketActors.size() == 4; // The listener has an actor too.
-              });
+          .until(() -> {
+            system
+                .actorSelection("/system/IO-TCP/selectors/*/*")
+                .tell(new Identify(0), probe.getRef());
+            while (probe.msgAvailable()) {
+              probe.expectMsgClass(ActorIdentity.class).getActorRef().ifPresent(socketActors::add);
+            }
+            return socketActors.size() == 4; // The listener has an actor too.
+          });
     } finally {
       setUp.complete(null);
     }
@@ -176,10 +171,9 @@ class ClientPortTest {
     assertThat(client.getInputStream().read()).isZero();
     CompletableFuture<?> drained = port.unbind().toCompletableFuture();
     await()
-        .until(
-            () -> {
-              clock.addAndGet(HOUR.toNanos());
-              return drained.isDone();
-            });
+        .until(() -> {
+          clock.addAndGet(HOUR.toNanos());
+          return drained.isDone();
+        });
   }
 }

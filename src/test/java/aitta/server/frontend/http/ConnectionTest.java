@@ -113,11 +113,10 @@ class ConnectionTest {
       stalled.getOutputStream().write(22); // A handshake record begins with this byte.
       CompletableFuture<?> closed = Background.run(() -> awaitClose(stalled));
       Awaitility.await()
-          .until(
-              () -> {
-                server.advance(Duration.ofSeconds(10));
-                return closed.isDone();
-              });
+          .until(() -> {
+            server.advance(Duration.ofSeconds(10));
+            return closed.isDone();
+          });
 
       pooled.getOutputStream().write(LIVE.getBytes(StandardCharsets.US_ASCII));
       assertThat(pooled.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");

@@ -161,9 +161,8 @@ class EveryEndpointIsGuardedTest {
         Json.MAPPER.readTree(response.body()).get("paths").properties()) {
       path.getValue()
           .fieldNames()
-          .forEachRemaining(
-              method ->
-                  endpoints.add(new Endpoint(method.toUpperCase(Locale.ROOT), path.getKey())));
+          .forEachRemaining(method ->
+              endpoints.add(new Endpoint(method.toUpperCase(Locale.ROOT), path.getKey())));
     }
     assertThat(endpoints).hasSizeGreaterThan(25);
     for (String page : OpenApiTest.PAGES) {
@@ -239,14 +238,13 @@ class EveryEndpointIsGuardedTest {
     long refused = endpoints.stream().filter(endpoint -> !endpoint.isOpen()).count();
     assertThat(audit).hasSize((int) refused * credentials.size());
     assertThat(audit)
-        .allSatisfy(
-            event -> {
-              assertThat(event.status()).isEqualTo(401);
-              assertThat(event.principal()).isNull();
-              assertThat(event.remote()).startsWith("127.0.0.1:");
-              assertThat(event.requestId()).isEqualTo("fixed");
-              assertThat(event.line()).doesNotContain(ADMIN.substring(ADMIN.indexOf('.')));
-            });
+        .allSatisfy(event -> {
+          assertThat(event.status()).isEqualTo(401);
+          assertThat(event.principal()).isNull();
+          assertThat(event.remote()).startsWith("127.0.0.1:");
+          assertThat(event.requestId()).isEqualTo("fixed");
+          assertThat(event.line()).doesNotContain(ADMIN.substring(ADMIN.indexOf('.')));
+        });
   }
 
   @Test

@@ -199,26 +199,25 @@ public final class FakeStore implements Store {
   ListOutcome listed(ListRequest request) {
     TreeMap<String, ListEntry> found = new TreeMap<>();
     boolean hashed = request.show() == ListRequest.Show.HASHED;
-    state.forEach(
-        (key, siblings) -> {
-          ClientView view = ClientView.of(siblings, request.latest(), System.currentTimeMillis());
-          String plain = key.bucket() + '\0' + new String(key.name(), StandardCharsets.ISO_8859_1);
-          String row = hashed ? leafOf(key) + plain : plain;
-          boolean isWanted =
-              hashed
-                  ? plain.startsWith(request.to())
-                  : request.to().isEmpty() || row.compareTo(request.to()) < 0;
-          boolean conflicts = request.show() == ListRequest.Show.CONFLICTS;
-          boolean sizes = request.show() == ListRequest.Show.SIZES;
-          if (view != ClientView.Nothing.INSTANCE
-              && (!conflicts || view instanceof ClientView.Several)
-              && isWanted
-              && row.compareTo(request.from()) >= 0) {
-            boolean buckets = request.show() == ListRequest.Show.BUCKETS;
-            String name = buckets ? key.bucket() : sizes ? key.bucket() + '\0' : row;
-            found.merge(name, entry(name, view, request.show()), ListEntry::joined);
-          }
-        });
+    state.forEach((key, siblings) -> {
+      ClientView view = ClientView.of(siblings, request.latest(), System.currentTimeMillis());
+      String plain = key.bucket() + '\0' + new String(key.name(), StandardCharsets.ISO_8859_1);
+      String row = hashed ? leafOf(key) + plain : plain;
+      boolean isWanted =
+          hashed
+              ? plain.startsWith(request.to())
+              : request.to().isEmpty() || row.compareTo(request.to()) < 0;
+      boolean conflicts = request.show() == ListRequest.Show.CONFLICTS;
+      boolean sizes = request.show() == ListRequest.Show.SIZES;
+      if (view != ClientView.Nothing.INSTANCE
+          && (!conflicts || view instanceof ClientView.Several)
+          && isWanted
+          && row.compareTo(request.from()) >= 0) {
+        boolean buckets = request.show() == ListRequest.Show.BUCKETS;
+        String name = buckets ? key.bucket() : sizes ? key.bucket() + '\0' : row;
+        found.merge(name, entry(name, view, request.show()), ListEntry::joined);
+      }
+    });
     List<ListEntry> all = List.copyOf(found.values());
     int shown = Math.min(request.limit(), all.size());
     String next = shown < all.size() ? all.get(shown).name() : null;

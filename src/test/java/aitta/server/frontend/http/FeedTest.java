@@ -177,17 +177,15 @@ class FeedTest {
     try (RawConnection client = http.connect()) {
       client.send(TestHttpServer.request("GET /v1/buckets/followed/changes?values=true", ""));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          http.backend
-                              .activity()
-                              .traffic()
-                              .top(TopReport.Order.BYTES, key -> 0)
-                              .buckets())
-                      .anyMatch(
-                          entry ->
-                              "followed".equals(entry.bucket()) && entry.bytesPerSecond() > 0));
+          .untilAsserted(() ->
+              assertThat(
+                      http.backend
+                          .activity()
+                          .traffic()
+                          .top(TopReport.Order.BYTES, key -> 0)
+                          .buckets())
+                  .anyMatch(
+                      entry -> "followed".equals(entry.bucket()) && entry.bytesPerSecond() > 0));
     }
   }
 

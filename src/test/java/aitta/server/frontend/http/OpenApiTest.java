@@ -86,12 +86,11 @@ class OpenApiTest {
         Set<String> allowed = new TreeSet<>(allow == null ? List.of() : List.of(allow.split(", ")));
         allowed.remove("OPTIONS");
         Set<String> expected = new TreeSet<>();
-        documented.forEach(
-            (template, methods) -> {
-              if (concrete.matches(template.replaceAll("\\{\\w+}", "[^/]*"))) {
-                expected.addAll(methods);
-              }
-            });
+        documented.forEach((template, methods) -> {
+          if (concrete.matches(template.replaceAll("\\{\\w+}", "[^/]*"))) {
+            expected.addAll(methods);
+          }
+        });
         assertThat(allowed).as(path).isEqualTo(expected);
       }
     }
@@ -188,21 +187,19 @@ class OpenApiTest {
     document
         .get("paths")
         .properties()
-        .forEach(
-            path ->
-                path.getValue()
-                    .properties()
-                    .forEach(
-                        operation -> {
-                          JsonNode description = operation.getValue();
-                          assertThat(description.path("summary").asText()).isNotBlank();
-                          assertThat(description.get("responses").size()).isGreaterThan(1);
-                          for (JsonNode parameter : resolved(description)) {
-                            boolean inPath = parameter.get("in").asText().equals("path");
-                            String name = "{" + parameter.get("name").asText() + "}";
-                            assertThat(path.getKey().contains(name)).isEqualTo(inPath);
-                          }
-                        }));
+        .forEach(path ->
+            path.getValue()
+                .properties()
+                .forEach(operation -> {
+                  JsonNode description = operation.getValue();
+                  assertThat(description.path("summary").asText()).isNotBlank();
+                  assertThat(description.get("responses").size()).isGreaterThan(1);
+                  for (JsonNode parameter : resolved(description)) {
+                    boolean inPath = parameter.get("in").asText().equals("path");
+                    String name = "{" + parameter.get("name").asText() + "}";
+                    assertThat(path.getKey().contains(name)).isEqualTo(inPath);
+                  }
+                }));
   }
 
   /** A generator creates one class per tag. */

@@ -309,10 +309,9 @@ class OverloadTest {
       announced.add(http.connect().send(head));
     }
     Awaitility.await()
-        .until(
-            () ->
-                http.server.open() == announced.size()
-                    && http.admission.queued() + http.admission.usedSlots() == 0);
+        .until(() ->
+            http.server.open() == announced.size()
+                && http.admission.queued() + http.admission.usedSlots() == 0);
     byte[] value = new byte[TestHttpServer.MAX_VALUE];
     try (RawConnection other = http.connect()) {
       assertThat(other.send(head).send(value).read().status()).isEqualTo(204);

@@ -89,13 +89,12 @@ class TenantObservationTest {
       String accept = "Accept: application/x-ndjson";
       stream.send(TestHttpServer.request("GET /v1/buckets/shop/keys", "", bearer(SHOP), accept));
       await()
-          .until(
-              () ->
-                  metrics
-                      .text(Principal.ANYONE)
-                      .toCompletableFuture()
-                      .join()
-                      .contains("shop\"} 90018.0"));
+          .until(() ->
+              metrics
+                  .text(Principal.ANYONE)
+                  .toCompletableFuture()
+                  .join()
+                  .contains("shop\"} 90018.0"));
     }
 
     assertThat(scrape(MONITOR))

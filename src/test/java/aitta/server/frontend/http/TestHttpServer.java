@@ -258,14 +258,13 @@ public final class TestHttpServer
   /** Advances the clock in steps of ten seconds until the client has a response, and reads it. */
   public RawConnection.Response advanceUntilResponse(RawConnection client) throws IOException {
     Awaitility.await()
-        .until(
-            () -> {
-              if (client.hasInput()) {
-                return true;
-              }
-              advance(Duration.ofSeconds(10));
-              return false;
-            });
+        .until(() -> {
+          if (client.hasInput()) {
+            return true;
+          }
+          advance(Duration.ofSeconds(10));
+          return false;
+        });
     return client.read();
   }
 

@@ -71,7 +71,8 @@ class AccessTest {
           PSUBSCRIBE *, PUBSUB CHANNELS, PUNSUBSCRIBE *, QUIT, READONLY, READWRITE, RESET, ROLE, \
           SCAN 0, SCRIPT FLUSH, SCRIPT KILL, SELECT 10, SENTINEL MASTERS, SLOWLOG GET, \
           SORT 10 BY * GET *, SUNSUBSCRIBE 10, SWAPDB 1 10, TIME, UNSUBSCRIBE 10, UNWATCH, WAIT 1 0, \
-          WAITAOF 1 1 0, XREAD BLOCK 0 STREAMS 10 $, XREADGROUP GROUP g c BLOCK 0 STREAMS 10 >"""
+          WAITAOF 1 1 0, XREAD BLOCK 0 STREAMS 10 $, XREADGROUP GROUP g c BLOCK 0 STREAMS 10 >\
+          """
               .split(", "));
 
   private static volatile TokenTable tokens = table(READER, WRITER);
@@ -114,13 +115,12 @@ class AccessTest {
   /** Builds a table from tokens and their grants, which are separated by spaces. */
   private static TokenTable table(Map<String, String> grants) {
     StringJoiner lines = new StringJoiner("\n");
-    grants.forEach(
-        (token, text) ->
-            lines.add(
-                TokensFile.line(
-                    token.substring(0, token.indexOf('.')),
-                    TokenText.hash(token),
-                    Stream.of(text.split(" ")).map(Grant::parse).toList())));
+    grants.forEach((token, text) ->
+        lines.add(
+            TokensFile.line(
+                token.substring(0, token.indexOf('.')),
+                TokenText.hash(token),
+                Stream.of(text.split(" ")).map(Grant::parse).toList())));
     try {
       return TokensFile.parse(lines.toString());
     } catch (BadCredentialsException e) {
@@ -305,12 +305,9 @@ class AccessTest {
 
   private static void awaitBlockedClients(int count) {
     await()
-        .until(
-            () ->
-                REDIS.traffic.sessions().stream()
-                        .filter(one -> one.blockingState().isBlocked())
-                        .count()
-                    == count);
+        .until(() ->
+            REDIS.traffic.sessions().stream().filter(one -> one.blockingState().isBlocked()).count()
+                == count);
   }
 
   /** Returns {@link #FORMS}, and every command of the table with {@code argument} as arguments. */

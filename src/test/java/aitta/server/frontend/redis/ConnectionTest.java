@@ -67,12 +67,11 @@ class ConnectionTest {
     try (RespClient client = REDIS.connect()) {
       client.ask("SET", "large", "x".repeat(10_000));
       Thread sender =
-          new Thread(
-              () -> {
-                for (int i = 0; i < 2000; i++) {
-                  client.send("GET", "large").send("ECHO", "" + i);
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < 2000; i++) {
+              client.send("GET", "large").send("ECHO", "" + i);
+            }
+          });
       sender.start();
       for (int i = 0; i < 2000; i++) {
         assertThat(client.read()).hasSize(10_002);

@@ -158,15 +158,14 @@ class HostileClientsTest {
     for (int i = 0; i < 6; i++) {
       RespClient client = hostile();
       replies.add(
-          inBackground(
-              () -> {
-                client.ask("MULTI");
-                client.ask("INCR", "transactions");
-                for (int j = 0; j < 10; j++) {
-                  client.ask("GET", "large");
-                }
-                return client.ask("EXEC").substring(0, 3);
-              }));
+          inBackground(() -> {
+            client.ask("MULTI");
+            client.ask("INCR", "transactions");
+            for (int j = 0; j < 10; j++) {
+              client.ask("GET", "large");
+            }
+            return client.ask("EXEC").substring(0, 3);
+          }));
     }
 
     // Each transaction took effect once, although it was rolled back while its reply had no room.

@@ -52,11 +52,10 @@ class PipelineTest {
 
     List<String> commands() {
       return CommandRequest.decode(request.commands()).commands().stream()
-          .map(
-              words ->
-                  words.stream()
-                      .map(word -> new String(word, StandardCharsets.US_ASCII))
-                      .collect(Collectors.joining(" ")))
+          .map(words ->
+              words.stream()
+                  .map(word -> new String(word, StandardCharsets.US_ASCII))
+                  .collect(Collectors.joining(" ")))
           .toList();
     }
   }

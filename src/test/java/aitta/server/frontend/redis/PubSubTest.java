@@ -101,12 +101,11 @@ class PubSubTest {
           .contains("pubsub_channels:1", "pubsub_patterns:1", "pubsubshard_channels:1");
     }
     Awaitility.await()
-        .untilAsserted(
-            () -> {
-              try (RespClient other = REDIS.connect()) {
-                assertThat(other.ask("PUBSUB", "CHANNELS")).isEqualTo("[]");
-              }
-            });
+        .untilAsserted(() -> {
+          try (RespClient other = REDIS.connect()) {
+            assertThat(other.ask("PUBSUB", "CHANNELS")).isEqualTo("[]");
+          }
+        });
   }
 
   @Test

@@ -79,9 +79,8 @@ public final class Transcript {
   private static String unescaped(String text) {
     return ESCAPE
         .matcher(text)
-        .replaceAll(
-            hex ->
-                Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16))));
+        .replaceAll(hex ->
+            Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16))));
   }
 
   /** Returns the lines of a transcript file, without its comments. */

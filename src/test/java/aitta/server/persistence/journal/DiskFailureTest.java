@@ -166,11 +166,10 @@ class DiskFailureTest {
           .hasMessageContaining("no room in");
       await()
           .ignoreExceptionsInstanceOf(JournalException.class)
-          .until(
-              () -> {
-                journal.delete("a", last);
-                return true;
-              });
+          .until(() -> {
+            journal.delete("a", last);
+            return true;
+          });
       writeWhenPossible(journal, "a", last + 1, text);
       assertThat(journal.replay("a")).hasSize(1);
     }
@@ -182,13 +181,12 @@ class DiskFailureTest {
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
       disk.writeFailure = FULL;
-      assertThatThrownBy(
-              () ->
-                  OpenJournal.await(
-                      journal.writeLater(
-                          OpenJournal.events("a", 2, 2, text),
-                          OpenJournal.events("a", 3, 3, text),
-                          OpenJournal.events("a", 4, 4, text))))
+      assertThatThrownBy(() ->
+              OpenJournal.await(
+                  journal.writeLater(
+                      OpenJournal.events("a", 2, 2, text),
+                      OpenJournal.events("a", 3, 3, text),
+                      OpenJournal.events("a", 4, 4, text))))
           .hasMessageContaining("no room in");
       disk.writeFailure = null;
       OpenJournal.await(journal.barrier());
@@ -301,11 +299,10 @@ class DiskFailureTest {
   private static void writeWhenPossible(OpenJournal journal, String id, long seqNr, String text) {
     await()
         .ignoreExceptionsMatching(e -> e instanceof JournalException)
-        .until(
-            () -> {
-              journal.write(id, seqNr, text);
-              return true;
-            });
+        .until(() -> {
+          journal.write(id, seqNr, text);
+          return true;
+        });
   }
 
   private void copyDirectory() throws IOException {

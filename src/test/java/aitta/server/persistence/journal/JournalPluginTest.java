@@ -75,11 +75,10 @@ class JournalPluginTest {
     public EventHandler<State, String> eventHandler() {
       return newEventHandlerBuilder()
           .forAnyState()
-          .onAnyEvent(
-              (state, text) -> {
-                onEvent.run();
-                return new State(state.length() + text.length(), text);
-              });
+          .onAnyEvent((state, text) -> {
+            onEvent.run();
+            return new State(state.length() + text.length(), text);
+          });
     }
   }
 
@@ -151,8 +150,8 @@ class JournalPluginTest {
     start(
         ConfigFactory.parseString(
             """
-        aitta.journal { replay-window = 1KiB, replay-filter.mode = off }
-        """));
+            aitta.journal { replay-window = 1KiB, replay-filter.mode = off }
+            """));
     CompletableFuture<Void> resume = new CompletableFuture<>();
     try {
       tape =

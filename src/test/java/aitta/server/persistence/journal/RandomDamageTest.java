@@ -133,26 +133,23 @@ class RandomDamageTest {
     List<String> damaged = new ArrayList<>();
     try (OpenJournal journal = OpenJournal.in(dir)) {
       isEndLost |= JournalDamageTest.isEndLost(journal);
-      highest.forEach(
-          (id, last) -> {
-            try {
-              List<String> replayed = journal.replay(id);
-              // The journal reported that events may be lost, so check only that the replayed
-              // records are intact.
-              if (isEndLost) {
-                assertThat(replayed)
-                    .allSatisfy(
-                        record ->
-                            assertThat(record)
-                                .endsWith("of " + id + " number " + record.split("=")[0]));
-              } else {
-                assertThat(replayed).as(id).isEqualTo(acknowledged.get(id));
-                assertThat(journal.store.highest(id)).as(id).isEqualTo(last);
-              }
-            } catch (JournalCorruptException e) {
-              damaged.add(id);
-            }
-          });
+      highest.forEach((id, last) -> {
+        try {
+          List<String> replayed = journal.replay(id);
+          // The journal reported that events may be lost, so check only that the replayed
+          // records are intact.
+          if (isEndLost) {
+            assertThat(replayed)
+                .allSatisfy(record ->
+                    assertThat(record).endsWith("of " + id + " number " + record.split("=")[0]));
+          } else {
+            assertThat(replayed).as(id).isEqualTo(acknowledged.get(id));
+            assertThat(journal.store.highest(id)).as(id).isEqualTo(last);
+          }
+        } catch (JournalCorruptException e) {
+          damaged.add(id);
+        }
+      });
       // Write a new segment, so that the next startup reads metadata that this run wrote.
       long marks = journal.store.highest("marker");
       journal.write("marker", marks + 1, "x");

@@ -34,9 +34,8 @@ class ReplayThrottleTest {
     @Override
     public Receive createReceive() {
       return receiveBuilder()
-          .matchAny(
-              event ->
-                  assertThat(latch.await(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue())
+          .matchAny(event ->
+              assertThat(latch.await(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue())
           .build();
     }
   }
@@ -55,14 +54,13 @@ class ReplayThrottleTest {
     throttle.beforeSend(40);
     slow.tell("event", ActorRef.noSender());
     CompletableFuture<Void> third =
-        Background.run(
-            () -> {
-              try {
-                throttle.beforeSend(1);
-              } catch (TimeoutException | InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        Background.run(() -> {
+          try {
+            throttle.beforeSend(1);
+          } catch (TimeoutException | InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     assertThatThrownBy(() -> third.get(100, TimeUnit.MILLISECONDS))
         .isInstanceOf(TimeoutException.class);
     latch.countDown();

@@ -28,13 +28,12 @@ class BatchWriterTest {
     NativeLibrary.ROCKSDB.load();
     AtomicLong held = new AtomicLong();
     Thread otherTables =
-        new Thread(
-            () -> {
-              while (!Thread.interrupted()) {
-                held.addAndGet(BUDGET);
-                held.addAndGet(-BUDGET);
-              }
-            });
+        new Thread(() -> {
+          while (!Thread.interrupted()) {
+            held.addAndGet(BUDGET);
+            held.addAndGet(-BUDGET);
+          }
+        });
     otherTables.start();
     try (Options options = new Options().setCreateIfMissing(true);
         WriteOptions unlogged = new WriteOptions().setDisableWAL(true);

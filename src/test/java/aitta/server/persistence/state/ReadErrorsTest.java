@@ -29,12 +29,11 @@ class ReadErrorsTest {
 
   private static boolean canRead(String error, int failures) throws RocksDBException {
     AtomicInteger reads = new AtomicInteger();
-    return RocksErrors.canRead(
-        () -> {
-          if (reads.incrementAndGet() <= failures) {
-            throw new RocksDBException(
-                error, new Status(Status.Code.IOError, Status.SubCode.None, error));
-          }
-        });
+    return RocksErrors.canRead(() -> {
+      if (reads.incrementAndGet() <= failures) {
+        throw new RocksDBException(
+            error, new Status(Status.Code.IOError, Status.SubCode.None, error));
+      }
+    });
   }
 }

@@ -42,12 +42,11 @@ class SharedFlushTest {
   @Test
   void flushFailureDoesNotAffectLaterFlushes() {
     SharedFlush shared =
-        new SharedFlush(
-            () -> {
-              if (flushes.incrementAndGet() == 1) {
-                throw new DiskFullException("no room", null);
-              }
-            });
+        new SharedFlush(() -> {
+          if (flushes.incrementAndGet() == 1) {
+            throw new DiskFullException("no room", null);
+          }
+        });
     assertThatThrownBy(shared::run).isInstanceOf(DiskFullException.class);
     shared.run();
     assertThat(flushes.get()).isEqualTo(2);

@@ -642,9 +642,8 @@ class StateDamageTest {
   private void readAll(StateStore store, TableId table) {
     expected
         .get(table)
-        .forEach(
-            (row, value) ->
-                assertThat(store.get(table, name(row)).length).isGreaterThanOrEqualTo(1));
+        .forEach((row, value) ->
+            assertThat(store.get(table, name(row)).length).isGreaterThanOrEqualTo(1));
   }
 
   /** Flushes until RocksDB has compacted all rows into one file per table. */
@@ -662,17 +661,16 @@ class StateDamageTest {
     AtomicReference<CorruptionException> failure = new AtomicReference<>();
     StateStore store = StateStore.open(directory, SETTINGS);
     await()
-        .until(
-            () -> {
-              try {
-                overwriteFirstRow(store);
-                store.flush();
-                return false;
-              } catch (CorruptionException e) {
-                failure.set(e);
-                return true;
-              }
-            });
+        .until(() -> {
+          try {
+            overwriteFirstRow(store);
+            store.flush();
+            return false;
+          } catch (CorruptionException e) {
+            failure.set(e);
+            return true;
+          }
+        });
     assertThatThrownBy(store::close).isInstanceOf(CorruptionException.class);
     return failure.get();
   }

@@ -77,12 +77,11 @@ class ClusterReportTest {
     return ring.withReplicaSets(
         ring.replicaSets().stream()
             .filter(list -> list.isOwner(node))
-            .map(
-                list ->
-                    new ReplicaSet(
-                        list.range(),
-                        list.epoch() + 1,
-                        list.owners().stream().filter(owner -> !owner.equals(node)).toList()))
+            .map(list ->
+                new ReplicaSet(
+                    list.range(),
+                    list.epoch() + 1,
+                    list.owners().stream().filter(owner -> !owner.equals(node)).toList()))
             .toList());
   }
 

@@ -36,12 +36,11 @@ class DeparturesClusterTest {
       long begun = outcomes.stream().filter(MemberOutcome.Started.class::isInstance).count();
       for (InProcessNode node : cluster.nodes()) {
         await(node + " knows which nodes are leaving")
-            .until(
-                () -> {
-                  Ring ring = node.view().ring().orElseThrow();
-                  return begun == ring.members().keySet().stream().filter(ring::isLeaving).count()
-                      && ring.target().stream().allMatch(list -> list.size() == 3);
-                });
+            .until(() -> {
+              Ring ring = node.view().ring().orElseThrow();
+              return begun == ring.members().keySet().stream().filter(ring::isLeaving).count()
+                  && ring.target().stream().allMatch(list -> list.size() == 3);
+            });
       }
       // Of two successive requests, the second is refused with a reason.
       if (begun == 0) {

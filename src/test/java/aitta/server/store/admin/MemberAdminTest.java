@@ -413,26 +413,24 @@ class MemberAdminTest {
   private void respondToSpread(
       Decommission decommission, RingKeeper.SpreadResult heard, boolean isOneAway) {
     await()
-        .untilAsserted(
-            () -> {
-              decommission.check();
-              RingKeeper.Command asked = keeper.receiveMessage(Duration.ofMillis(50));
-              assertThat(asked).isInstanceOf(RingKeeper.Spread.class);
-              // Set this only now, because the node may still be evaluating the previous reply.
-              isNonRingMemberUnreachable = isOneAway;
-              ((RingKeeper.Spread) asked).replyTo().tell(heard);
-            });
+        .untilAsserted(() -> {
+          decommission.check();
+          RingKeeper.Command asked = keeper.receiveMessage(Duration.ofMillis(50));
+          assertThat(asked).isInstanceOf(RingKeeper.Spread.class);
+          // Set this only now, because the node may still be evaluating the previous reply.
+          isNonRingMemberUnreachable = isOneAway;
+          ((RingKeeper.Spread) asked).replyTo().tell(heard);
+        });
   }
 
   private ExitReason awaitExit() {
     // Another thread may start the exit timer, so one advance of the time might come too early.
     AtomicReference<Membership.Command> received = new AtomicReference<>();
     await()
-        .untilAsserted(
-            () -> {
-              time.advance(Duration.ofSeconds(1));
-              received.set(membership.receiveMessage(Duration.ofMillis(1)));
-            });
+        .untilAsserted(() -> {
+          time.advance(Duration.ofSeconds(1));
+          received.set(membership.receiveMessage(Duration.ofMillis(1)));
+        });
     return ((Membership.Terminate) received.get()).reason();
   }
 

@@ -46,9 +46,8 @@ class StopReservationTest {
   private static CompletableFuture<StopReport> survey(
       String claimant, List<StopReservation> others, List<Runnable> steps) {
     return others.stream()
-        .map(
-            other ->
-                CompletableFuture.supplyAsync(() -> other.respondTo(claimant) == null, steps::add))
+        .map(other ->
+            CompletableFuture.supplyAsync(() -> other.respondTo(claimant) == null, steps::add))
         .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
         .orElseThrow()
         .thenApplyAsync(StopReservationTest::report, steps::add);

@@ -650,9 +650,8 @@ class FollowedBucketTest {
     assertThat(client.news().lines())
         .hasAtLeastOneElementOfType(Feed.Change.class)
         .hasAtLeastOneElementOfType(Feed.Checkpoint.class)
-        .noneMatch(
-            line ->
-                line instanceof Feed.Checkpoint mark
-                    && mark.cursor().positions().contains(FeedPosition.NOW));
+        .noneMatch(line ->
+            line instanceof Feed.Checkpoint mark
+                && mark.cursor().positions().contains(FeedPosition.NOW));
   }
 }

@@ -159,9 +159,7 @@ class WatchersTest {
 
   private static void removeReported(Set<Integer> unreported, Map<Integer, BitSet> news) {
     new HashMap<>(news)
-        .forEach(
-            (slot, ranges) ->
-                unreported.removeIf(
-                    one -> one / 4 == slot && (ranges == null || ranges.get(one % 4))));
+        .forEach((slot, ranges) ->
+            unreported.removeIf(one -> one / 4 == slot && (ranges == null || ranges.get(one % 4))));
   }
 }

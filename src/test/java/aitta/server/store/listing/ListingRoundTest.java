@@ -401,11 +401,10 @@ class ListingRoundTest {
     int small = Key.of("bucket", "k1").range(16);
     List<ListingRound.RangeOwners> owners =
         IntStream.range(0, 16)
-            .mapToObj(
-                range ->
-                    range == small
-                        ? new ListingRound.RangeOwners(List.of(A, B, C), 2, 3)
-                        : new ListingRound.RangeOwners(List.of(A, B, C, D), 3, 4))
+            .mapToObj(range ->
+                range == small
+                    ? new ListingRound.RangeOwners(List.of(A, B, C), 2, 3)
+                    : new ListingRound.RangeOwners(List.of(A, B, C, D), 3, 4))
             .toList();
     ListingRound round =
         new ListingRound(new ListingRound.Plan("", 10, 1 << 20), owners, ListingRoundTest::keyOf);

@@ -69,13 +69,12 @@ final class FakeBucket {
     assertThat(write.content()).isNull();
     assertThat(write.precondition()).isNull();
     deletes.incrementAndGet();
-    return gate.thenApply(
-        open -> {
-          if (failures.getAndDecrement() > 0) {
-            return new Outcome.QuorumNotMet(2, 1, "too few owners");
-          }
-          rows.remove("b\0" + new String(write.key().name(), StandardCharsets.ISO_8859_1));
-          return new Outcome.WriteDone(Siblings.EMPTY, new Dot(1, 1), ClientContext.NOTHING, 2, 3);
-        });
+    return gate.thenApply(open -> {
+      if (failures.getAndDecrement() > 0) {
+        return new Outcome.QuorumNotMet(2, 1, "too few owners");
+      }
+      rows.remove("b\0" + new String(write.key().name(), StandardCharsets.ISO_8859_1));
+      return new Outcome.WriteDone(Siblings.EMPTY, new Dot(1, 1), ClientContext.NOTHING, 2, 3);
+    });
   }
 }

@@ -51,10 +51,10 @@ class ShardedEntitiesTest {
         ActorTestKit.create(
             ConfigFactory.parseString(
                     """
-        pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
-        pekko.cluster.sharding.retry-interval = 200ms
-        aitta.storage-dispatcher = "pekko.actor.default-blocking-io-dispatcher"
-        """)
+                    pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+                    pekko.cluster.sharding.retry-interval = 200ms
+                    aitta.storage-dispatcher = "pekko.actor.default-blocking-io-dispatcher"
+                    """)
                 .withFallback(ConfigFactory.parseResources("pekko.conf"))
                 .withFallback(ConfigFactory.load())
                 .resolve());
@@ -102,11 +102,10 @@ class ShardedEntitiesTest {
         origin.expectMessageClass(BulkDeletion.Ready.class).entity();
     entityActor.tell(BulkDeletion.Run.INSTANCE);
     await()
-        .until(
-            () ->
-                origin
-                    .receiveMessage()
-                    .equals(new BulkDeletion.Progress(job.report(State.DONE, 1, null))));
+        .until(() ->
+            origin
+                .receiveMessage()
+                .equals(new BulkDeletion.Progress(job.report(State.DONE, 1, null))));
 
     entity.tell(BulkDeletion.Forget.INSTANCE);
     origin.expectTerminated(entityActor);

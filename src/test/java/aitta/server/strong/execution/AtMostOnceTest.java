@@ -47,11 +47,10 @@ class AtMostOnceTest {
   static Request.RunCommands pipeline(List<String> lines) {
     List<List<byte[]>> commands =
         lines.stream()
-            .map(
-                line ->
-                    Stream.of(line.split(" "))
-                        .map(word -> word.getBytes(StandardCharsets.US_ASCII))
-                        .toList())
+            .map(line ->
+                Stream.of(line.split(" "))
+                    .map(word -> word.getBytes(StandardCharsets.US_ASCII))
+                    .toList())
             .toList();
     CommandRequest request = CommandRequests.of(16 << 20, false, commands);
     return new Request.RunCommands(

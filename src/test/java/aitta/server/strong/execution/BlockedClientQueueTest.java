@@ -330,12 +330,11 @@ class BlockedClientQueueTest {
     Request.RunCommands pop = command(waiter(5, 11), "BLPOP", "jobs", "0");
     LeaderRequest request =
         new LeaderRequest(1, OTHER, pop, Long.MAX_VALUE / 2, DirectRef.of(replies::add));
-    rows.run(
-        objects -> {
-          queue.run(request, pop, objects);
-          commands.run(command(null, "RPUSH", "jobs", "a"), objects);
-          queue.serve(objects, LeaderRequest::respond);
-        });
+    rows.run(objects -> {
+      queue.run(request, pop, objects);
+      commands.run(command(null, "RPUSH", "jobs", "a"), objects);
+      queue.serve(objects, LeaderRequest::respond);
+    });
     assertThat(next()).isEqualTo("11 ask again");
 
     queue.heard(request);

@@ -54,11 +54,10 @@ class EntryClockTest {
       LogTime time = clock.now(IDS, rows);
       assertThat(time.millis()).isGreaterThanOrEqualTo(lastEntryMillis);
       rows.passTo(time.millis());
-      rows.run(
-          objects -> {
-            objects.rows().setOffset(time.offsetMillis());
-            objects.rows().confirmOffset();
-          });
+      rows.run(objects -> {
+        objects.rows().setOffset(time.offsetMillis());
+        objects.rows().confirmOffset();
+      });
       commit(time.millis());
       return time;
     }

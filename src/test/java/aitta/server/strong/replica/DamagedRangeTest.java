@@ -453,13 +453,12 @@ class DamagedRangeTest {
     assertThat(run("DBSIZE")).isEqualTo(":44\r\n");
     awaitEqualTables();
     await()
-        .until(
-            () -> {
-              try (RowScan kept =
-                  store(A).scan(TABLE, OutdatedRows.ROWS.from(), OutdatedRows.ROWS.to())) {
-                return !kept.next();
-              }
-            });
+        .until(() -> {
+          try (RowScan kept =
+              store(A).scan(TABLE, OutdatedRows.ROWS.from(), OutdatedRows.ROWS.to())) {
+            return !kept.next();
+          }
+        });
   }
 
   @Test
@@ -483,11 +482,10 @@ class DamagedRangeTest {
     run("MSET", "oats", "rolled", "rye", "dark");
     run("HSET", "cart", "sacks", "many");
     await()
-        .until(
-            () -> {
-              replicas.get(B).tell(RaftReplica.ContactLeader.INSTANCE);
-              return replicas.get(B).states.learnerCaughtUpNanos.containsKey(RANGE);
-            });
+        .until(() -> {
+          replicas.get(B).tell(RaftReplica.ContactLeader.INSTANCE);
+          return replicas.get(B).states.learnerCaughtUpNanos.containsKey(RANGE);
+        });
 
     damage(A, row("oats"));
     assertNothingIsLost();
@@ -501,11 +499,10 @@ class DamagedRangeTest {
     run("MSET", "oats", "rolled", "rye", "dark");
     run("HSET", "cart", "sacks", "many");
     await()
-        .until(
-            () -> {
-              replicas.get(B).tell(RaftReplica.ContactLeader.INSTANCE);
-              return replicas.get(B).states.learnerCaughtUpNanos.containsKey(RANGE);
-            });
+        .until(() -> {
+          replicas.get(B).tell(RaftReplica.ContactLeader.INSTANCE);
+          return replicas.get(B).states.learnerCaughtUpNanos.containsKey(RANGE);
+        });
     stop(A);
     systems.remove(A).close();
     systems.put(A, TestSystem.withLargeMemtables(dir.resolve("empty")));
@@ -577,9 +574,8 @@ class DamagedRangeTest {
     }
     run("SET", "oats", "newer");
     await()
-        .until(
-            () ->
-                new String(store(B).get(TABLE, row("oats").from()), ISO_8859_1).contains("newer"));
+        .until(() ->
+            new String(store(B).get(TABLE, row("oats").from()), ISO_8859_1).contains("newer"));
   }
 
   private void continueWithOnlyA() {
@@ -717,17 +713,16 @@ class DamagedRangeTest {
   /** Waits until all owners have applied their whole logs, and have the same rows and no holes. */
   private void awaitEqualTables() {
     await()
-        .untilAsserted(
-            () -> {
-              for (NodeId node : members.owners()) {
-                State state = State.of(store(node).mark(TABLE).orElse(TableMark.NONE));
-                assertThat(state.applied()).isEqualTo(state.last());
-                assertThat(store(node).holes()).isEmpty();
-                assertThat(replicas.get(node).states.waiting()).isEmpty();
-                byte[] first = rowsOf(members.owners().get(0));
-                assertThat(Arrays.equals(rowsOf(node), first)).as("rows of %s", node).isTrue();
-              }
-            });
+        .untilAsserted(() -> {
+          for (NodeId node : members.owners()) {
+            State state = State.of(store(node).mark(TABLE).orElse(TableMark.NONE));
+            assertThat(state.applied()).isEqualTo(state.last());
+            assertThat(store(node).holes()).isEmpty();
+            assertThat(replicas.get(node).states.waiting()).isEmpty();
+            byte[] first = rowsOf(members.owners().get(0));
+            assertThat(Arrays.equals(rowsOf(node), first)).as("rows of %s", node).isTrue();
+          }
+        });
   }
 
   private byte[] rowsOf(NodeId node) {

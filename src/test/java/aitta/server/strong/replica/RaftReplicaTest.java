@@ -166,19 +166,17 @@ class RaftReplicaTest extends WithSoleReplica {
     LostRaftLogs lost = lostBy(1);
     replica = new RaftReplicaUnderTest(system, TABLE, lost, other);
     await()
-        .until(
-            () ->
-                replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
+        .until(() ->
+            replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
     Queue<PeerMessage.PeerResponse> replies = new ConcurrentLinkedQueue<>();
     StrongMessage.FetchObjects fetch =
         new StrongMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0], 0);
     await()
-        .until(
-            () -> {
-              replica.tell(
-                  new RaftReplica.FetchSnapshotChunk(other, fetch, DirectRef.of(replies::add)));
-              return replies.size() > 5;
-            });
+        .until(() -> {
+          replica.tell(
+              new RaftReplica.FetchSnapshotChunk(other, fetch, DirectRef.of(replies::add)));
+          return replies.size() > 5;
+        });
     assertThat(replies).allMatch(PeerMessage.Refused.class::isInstance);
   }
 
@@ -317,18 +315,16 @@ class RaftReplicaTest extends WithSoleReplica {
     system.stop(replica.actor);
     replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1), new NodeId("other"));
     await()
-        .until(
-            () ->
-                replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
+        .until(() ->
+            replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
     Request delete = RaftReplicaUnderTest.write(KEY, null);
     CompletableFuture<PeerMessage.PeerResponse> late = replica.send(delete, Duration.ZERO);
     await()
-        .until(
-            () -> {
-              replica.aheadNanos.addAndGet(Duration.ofSeconds(1).toNanos());
-              replica.send(delete, TestLimits.REQUEST);
-              return late.isDone();
-            });
+        .until(() -> {
+          replica.aheadNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+          replica.send(delete, TestLimits.REQUEST);
+          return late.isDone();
+        });
     assertThat(late.join()).isEqualTo(new StrongMessage.LeaderHint(1, List.of()));
   }
 
@@ -341,9 +337,8 @@ class RaftReplicaTest extends WithSoleReplica {
     LostRaftLogs none = Losses.none();
     replica = new RaftReplicaUnderTest(system, TABLE, none, other);
     await()
-        .until(
-            () ->
-                replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
+        .until(() ->
+            replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
     List<NodeId> self = List.of(RaftReplicaUnderTest.SELF);
     replica.tell(new RaftReplica.OwnersChanged(new Members(2, self, self)));
 
@@ -374,13 +369,10 @@ class RaftReplicaTest extends WithSoleReplica {
       disk.countDown();
     }
     await()
-        .until(
-            () ->
-                replica.sent.stream()
-                    .map(
-                        sent ->
-                            RaftFormat.decodeMessage(((StrongMessage.RaftPayload) sent).message()))
-                    .anyMatch(sent -> sent.body() instanceof Message.RecoveryResponse));
+        .until(() ->
+            replica.sent.stream()
+                .map(sent -> RaftFormat.decodeMessage(((StrongMessage.RaftPayload) sent).message()))
+                .anyMatch(sent -> sent.body() instanceof Message.RecoveryResponse));
   }
 
   private static LostRaftLogs lostBy(long loss) {

@@ -330,12 +330,11 @@ public final class RaftReplicaUnderTest {
     CompletableFuture<PeerMessage.PeerResponse> answer = new CompletableFuture<>();
     long deadline = clock.nanos() + timeout.toNanos();
     ActorRef<PeerMessage.PeerResponse> replyTo =
-        DirectRef.of(
-            reply -> {
-              if (!(reply instanceof PeerMessage.InProgress)) {
-                answer.complete(reply);
-              }
-            });
+        DirectRef.of(reply -> {
+          if (!(reply instanceof PeerMessage.InProgress)) {
+            answer.complete(reply);
+          }
+        });
     tell(
         new RaftReplica.Execute(
             new LeaderRequest(1, SELF, tenant, request, null, deadline, replyTo)));

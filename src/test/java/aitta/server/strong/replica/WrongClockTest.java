@@ -84,11 +84,10 @@ class WrongClockTest {
         replica.run(new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TestLimits.REQUEST));
     assertThat(((Outcome.ReadDone) read).siblings().versions())
         .singleElement()
-        .satisfies(
-            version -> {
-              assertThat(version.expiresAtMillis()).isEqualTo(now + HOUR);
-              assertThat(version.lastModifiedMillis()).isLessThan(now + HOUR);
-            });
+        .satisfies(version -> {
+          assertThat(version.expiresAtMillis()).isEqualTo(now + HOUR);
+          assertThat(version.lastModifiedMillis()).isLessThan(now + HOUR);
+        });
   }
 
   @Test

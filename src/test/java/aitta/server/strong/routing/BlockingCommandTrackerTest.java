@@ -50,11 +50,10 @@ class BlockingCommandTrackerTest {
   private final Queue<RequestActor.Command> attempts = new ConcurrentLinkedQueue<>();
   private final ActorRef<RequestActor.Command> router =
       kit.spawn(
-          Behaviors.receiveMessage(
-              attempt -> {
-                attempts.add(attempt);
-                return Behaviors.same();
-              }));
+          Behaviors.receiveMessage(attempt -> {
+            attempts.add(attempt);
+            return Behaviors.same();
+          }));
   private final Queue<Outcome> answers = new ConcurrentLinkedQueue<>();
   private volatile Set<NodeId> reachable = Set.of(SELF, LEADER);
   private final ActorRef<BlockingCommandTracker.Command> clients =

@@ -54,12 +54,11 @@ class MassDeleteTest {
     execute(objects -> keys(0, 20_000).forEach(objects::delete));
 
     long skipped =
-        execute(
-            objects -> {
-              StoredSortedSet members = objects.sortedSet(Key.of("b", "z"));
-              IntStream.range(0, 500).forEach(i -> members.put(Key.utf8("m" + i), i));
-              assertThat(members.fromRank(0, false)).hasSize(500);
-            });
+        execute(objects -> {
+          StoredSortedSet members = objects.sortedSet(Key.of("b", "z"));
+          IntStream.range(0, 500).forEach(i -> members.put(Key.utf8("m" + i), i));
+          assertThat(members.fromRank(0, false)).hasSize(500);
+        });
 
     assertThat(skipped).isLessThan(SMALL);
   }
@@ -72,13 +71,12 @@ class MassDeleteTest {
       execute(objects -> jobs.forEach(i -> objects.sortedSet(SORTED).put(Key.utf8("j" + i), i)));
 
       long skipped =
-          execute(
-              objects -> {
-                StoredSortedSet queue = objects.sortedSet(SORTED);
-                for (int i = 0; i < 100; i++) {
-                  queue.remove(queue.fromRank(0, false).iterator().next().name());
-                }
-              });
+          execute(objects -> {
+            StoredSortedSet queue = objects.sortedSet(SORTED);
+            for (int i = 0; i < 100; i++) {
+              queue.remove(queue.fromRank(0, false).iterator().next().name());
+            }
+          });
 
       assertThat(skipped).isLessThan(SMALL);
     }
@@ -91,14 +89,13 @@ class MassDeleteTest {
       execute(objects -> keys.forEach(key -> objects.setValue(key, new byte[1], entry + 1)));
 
       long skipped =
-          execute(
-              objects -> {
-                Cleaner cleaner = new Cleaner(objects);
-                cleaner.expire(1_000);
-                cleaner.forget(new ChangeIndex.Keep(0, 10), 1_000);
-                cleaner.nextCleanupMillis(new ChangeIndex.Keep(0, 10));
-                assertThat(objects.bucket("b").objects()).isEmpty();
-              });
+          execute(objects -> {
+            Cleaner cleaner = new Cleaner(objects);
+            cleaner.expire(1_000);
+            cleaner.forget(new ChangeIndex.Keep(0, 10), 1_000);
+            cleaner.nextCleanupMillis(new ChangeIndex.Keep(0, 10));
+            assertThat(objects.bucket("b").objects()).isEmpty();
+          });
 
       assertThat(skipped).isLessThan(SMALL);
     }
@@ -111,19 +108,17 @@ class MassDeleteTest {
   @Test
   void allRemainingSetMembersStayVisibleAfterBulkDeletesAndARandomPick() {
     Key key = Key.of("b", "set");
-    execute(
-        objects -> {
-          for (String letter : new String[] {"a", "m", "z"}) {
-            for (int i = 0; i < 300; i++) {
-              objects.fields(key, ObjectType.SET).add(Key.utf8(letter + i));
-            }
-          }
-        });
-    execute(
-        objects -> {
-          Fields members = objects.fields(key, ObjectType.SET);
-          IntStream.range(0, 300).forEach(i -> members.remove(Key.utf8("m" + i)));
-        });
+    execute(objects -> {
+      for (String letter : new String[] {"a", "m", "z"}) {
+        for (int i = 0; i < 300; i++) {
+          objects.fields(key, ObjectType.SET).add(Key.utf8(letter + i));
+        }
+      }
+    });
+    execute(objects -> {
+      Fields members = objects.fields(key, ObjectType.SET);
+      IntStream.range(0, 300).forEach(i -> members.remove(Key.utf8("m" + i)));
+    });
     RandomGenerator beforeTheDeletedThenLowest =
         new RandomGenerator() {
           private int draws;

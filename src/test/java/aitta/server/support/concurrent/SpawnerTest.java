@@ -27,25 +27,23 @@ class SpawnerTest {
     TestProbe<Integer> handled = kit.createTestProbe();
     CompletableFuture<Void> allSent = new CompletableFuture<>();
     Behavior<Integer> failsOnZero =
-        Behaviors.receiveMessage(
-            number -> {
-              if (number == 0) {
-                allSent.join();
-                throw new IllegalStateException("a planted failure");
-              }
-              handled.ref().tell(number);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(number -> {
+          if (number == 0) {
+            allSent.join();
+            throw new IllegalStateException("a planted failure");
+          }
+          handled.ref().tell(number);
+          return Behaviors.same();
+        });
     kit.spawn(
-        Behaviors.setup(
-            parent -> {
-              ActorRef<Integer> child = Spawner.restarting(parent).spawn(failsOnZero, "child");
-              for (int number = 0; number <= MESSAGES; number++) {
-                child.tell(number);
-              }
-              allSent.complete(null);
-              return Behaviors.empty();
-            }));
+        Behaviors.setup(parent -> {
+          ActorRef<Integer> child = Spawner.restarting(parent).spawn(failsOnZero, "child");
+          for (int number = 0; number <= MESSAGES; number++) {
+            child.tell(number);
+          }
+          allSent.complete(null);
+          return Behaviors.empty();
+        }));
     assertThat(handled.receiveSeveralMessages(MESSAGES))
         .isEqualTo(IntStream.rangeClosed(1, MESSAGES).boxed().toList());
   }

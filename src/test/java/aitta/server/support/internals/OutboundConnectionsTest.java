@@ -50,11 +50,10 @@ class OutboundConnectionsTest {
           Socket ordinary = acceptWhileSending(silentPeer, send)) {
         await()
             .pollInterval(Duration.ofMillis(10))
-            .until(
-                () -> {
-                  connections.markIdle(peer);
-                  return isClosed(control) && isClosed(ordinary);
-                });
+            .until(() -> {
+              connections.markIdle(peer);
+              return isClosed(control) && isClosed(ordinary);
+            });
       }
       acceptWhileSending(silentPeer, send).close();
     } finally {

@@ -69,22 +69,20 @@ class TokenUsageTest {
 
   private Stream<Double> totals(String... names) {
     return Stream.of(names)
-        .map(
-            name ->
-                usage.collect().stream()
-                    .flatMap(metric -> ((CounterSnapshot) metric).getDataPoints().stream())
-                    .filter(point -> point.getLabels().get("token").equals(name))
-                    .mapToDouble(point -> point.getValue())
-                    .sum());
+        .map(name ->
+            usage.collect().stream()
+                .flatMap(metric -> ((CounterSnapshot) metric).getDataPoints().stream())
+                .filter(point -> point.getLabels().get("token").equals(name))
+                .mapToDouble(point -> point.getValue())
+                .sum());
   }
 
   private void keepTokens(String... names) throws BadCredentialsException {
     tokens =
         TokensFile.parse(
             Stream.of(names)
-                .map(
-                    name ->
-                        TokensFile.line(name, TokenText.hash(name), List.of(Grant.parse("reader"))))
+                .map(name ->
+                    TokensFile.line(name, TokenText.hash(name), List.of(Grant.parse("reader"))))
                 .collect(Collectors.joining("\n")));
   }
 }

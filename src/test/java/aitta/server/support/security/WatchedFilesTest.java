@@ -71,9 +71,8 @@ class WatchedFilesTest {
 
   @Test
   void missingFileFailsTheInitialLoad() {
-    assertThatThrownBy(
-            () ->
-                new WatchedFiles<>("Words", List.of(folder.resolve("no")), WatchedFilesTest::read))
+    assertThatThrownBy(() ->
+            new WatchedFiles<>("Words", List.of(folder.resolve("no")), WatchedFilesTest::read))
         .isInstanceOf(BadCredentialsException.class)
         .hasMessageContaining("there is no file");
   }

@@ -178,10 +178,9 @@ public final class DataDirectory implements Closeable {
     }
     return new AtomicFile(path, "ring")
         .read(Ring.class)
-        .orElseThrow(
-            () ->
-                new DataDirectoryException(
-                    path + " has no file named ring; give the AITTA_DATA_DIR of a stopped node"));
+        .orElseThrow(() ->
+            new DataDirectoryException(
+                path + " has no file named ring; give the AITTA_DATA_DIR of a stopped node"));
   }
 
   /**

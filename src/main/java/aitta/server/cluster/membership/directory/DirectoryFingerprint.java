@@ -56,11 +56,10 @@ final class DirectoryFingerprint {
   /** Writes the fingerprint. The temporary file keeps its inode number when it is renamed. */
   void make() throws IOException {
     long[] born = new long[1];
-    file.write(
-        unfinished -> {
-          born[0] = bornMillis(unfinished);
-          return new Output(16).putLong(inode(unfinished)).putLong(born[0]).toBytes();
-        });
+    file.write(unfinished -> {
+      born[0] = bornMillis(unfinished);
+      return new Output(16).putLong(inode(unfinished)).putLong(born[0]).toBytes();
+    });
     Files.setLastModifiedTime(file.path(), FileTime.fromMillis(born[0]));
   }
 

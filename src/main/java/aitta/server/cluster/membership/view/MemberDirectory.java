@@ -54,22 +54,21 @@ public record MemberDirectory(
                 Collectors.groupingBy(
                     ObservedMember::node,
                     Collectors.groupingBy(member -> member.roles().directory())));
-    byDirectory.forEach(
-        (id, directories) -> {
-          List<ObservedMember> newest = new ArrayList<>();
-          for (List<ObservedMember> starts : directories.values()) {
-            ObservedMember last = starts.stream().max(NEWEST_START).orElseThrow();
-            newest.add(last);
-            starts.stream()
-                .filter(start -> start.roles().start() < last.roles().start())
-                .forEach(superseded::add);
-          }
-          ObservedMember holder = newest.stream().max(RIGHT_TO_THE_ID).orElseThrow();
-          current.put(id, holder);
-          newest.stream()
-              .filter(other -> holder.reachable() && other != holder && !other.reachable())
-              .forEach(superseded::add);
-        });
+    byDirectory.forEach((id, directories) -> {
+      List<ObservedMember> newest = new ArrayList<>();
+      for (List<ObservedMember> starts : directories.values()) {
+        ObservedMember last = starts.stream().max(NEWEST_START).orElseThrow();
+        newest.add(last);
+        starts.stream()
+            .filter(start -> start.roles().start() < last.roles().start())
+            .forEach(superseded::add);
+      }
+      ObservedMember holder = newest.stream().max(RIGHT_TO_THE_ID).orElseThrow();
+      current.put(id, holder);
+      newest.stream()
+          .filter(other -> holder.reachable() && other != holder && !other.reachable())
+          .forEach(superseded::add);
+    });
     return new MemberDirectory(current, superseded);
   }
 

@@ -49,11 +49,10 @@ public record RingState(Ring ring, DirectoryClaims claims, FeatureLevel level) {
   /** Returns the nodes that were removed from the ring, each with the version of its ring entry. */
   static SortedMap<NodeId, Integer> removedFrom(Optional<RingState> state) {
     SortedMap<NodeId, Integer> removed = new TreeMap<>();
-    state.ifPresent(
-        known ->
-            known.ring.entries().stream()
-                .filter(aitta.core.ring.RingEntry::isRemoved)
-                .forEach(entry -> removed.put(entry.id(), entry.version())));
+    state.ifPresent(known ->
+        known.ring.entries().stream()
+            .filter(aitta.core.ring.RingEntry::isRemoved)
+            .forEach(entry -> removed.put(entry.id(), entry.version())));
     return removed;
   }
 }

@@ -55,11 +55,10 @@ public record EventualListing(
         };
     int epoch = epochs.applyAsInt(table);
     return SavedReplicas.view(scan(table, index, request), epoch)
-        .passTo(
-            view ->
-                view.isComplete() && request.accepts(range, view.epoch())
-                    ? new Scan(request, index, view.rows())
-                    : null);
+        .passTo(view ->
+            view.isComplete() && request.accepts(range, view.epoch())
+                ? new Scan(request, index, view.rows())
+                : null);
   }
 
   private RowScan scan(TableId table, String index, ListRows request) {

@@ -87,9 +87,8 @@ public final class KeyIndex {
       }
       stageDead(row, before, after, rows);
     }
-    leaves.forEach(
-        (leaf, hash) ->
-            rows.stage(new RowChange(RowNames.leaf(leaf), hash == 0 ? null : RowNames.hash(hash))));
+    leaves.forEach((leaf, hash) ->
+        rows.stage(new RowChange(RowNames.leaf(leaf), hash == 0 ? null : RowNames.hash(hash))));
   }
 
   /** Returns the hash in the value of a leaf index row, or 0 if release 1.0.0 wrote the row. */

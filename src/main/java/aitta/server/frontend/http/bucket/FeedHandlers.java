@@ -69,11 +69,10 @@ public record FeedHandlers(
     }
     return store
         .follow(request, call.tenant())
-        .thenApply(
-            outcome ->
-                outcome instanceof FeedOutcome.Opened opened
-                    ? answer(form, lines(opened.feed(), form, request, cursors, call))
-                    : Problems.response(refusal(outcome)));
+        .thenApply(outcome ->
+            outcome instanceof FeedOutcome.Opened opened
+                ? answer(form, lines(opened.feed(), form, request, cursors, call))
+                : Problems.response(refusal(outcome)));
   }
 
   private static HttpResponse answer(FeedFormat form, Source<ByteString, NotUsed> lines) {
@@ -125,20 +124,18 @@ public record FeedHandlers(
     }
     return text.keepAlive(HEARTBEAT_INTERVAL, form::heartbeat)
         .backpressureTimeout(settings.streamStall())
-        .watchTermination(
-            (nothing, sent) -> {
-              call.client().setAwaiting(room, true);
-              sent.whenComplete(
-                  (done, failure) -> {
-                    call.client().runCloseActionNow(cleanup);
-                    // Release the memory when the stream terminates, not when the connection
-                    // closes. A batch of changes may still be encoded, and reserve memory, after
-                    // the connection has closed.
-                    call.client().setAwaiting(room, false);
-                    room.release();
-                  });
-              return nothing;
-            });
+        .watchTermination((nothing, sent) -> {
+          call.client().setAwaiting(room, true);
+          sent.whenComplete((done, failure) -> {
+            call.client().runCloseActionNow(cleanup);
+            // Release the memory when the stream terminates, not when the connection
+            // closes. A batch of changes may still be encoded, and reserve memory, after
+            // the connection has closed.
+            call.client().setAwaiting(room, false);
+            room.release();
+          });
+          return nothing;
+        });
   }
 
   /**

@@ -75,14 +75,13 @@ record KeyStream(
     checkVersion(call, ". Paginated listings also work over HTTP/1.0");
     return pages
         .apply(from(whole.from()))
-        .thenApply(
-            outcome ->
-                outcome instanceof ListOutcome.Page first
-                    ? Responses.response(
-                        200,
-                        Responses.headers(),
-                        HttpEntities.createChunked(CONTENT_TYPE, lines(first, call)))
-                    : Problems.response(ListResponses.refusal(outcome)));
+        .thenApply(outcome ->
+            outcome instanceof ListOutcome.Page first
+                ? Responses.response(
+                    200,
+                    Responses.headers(),
+                    HttpEntities.createChunked(CONTENT_TYPE, lines(first, call)))
+                : Problems.response(ListResponses.refusal(outcome)));
   }
 
   /**
@@ -123,26 +122,23 @@ record KeyStream(
                 row.isEmpty()
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : page(row.get(), System.nanoTime())
-                        .thenApply(
-                            page ->
-                                Optional.of(Pair.create(Optional.ofNullable(page.next()), page))));
+                        .thenApply(page ->
+                            Optional.of(Pair.create(Optional.ofNullable(page.next()), page))));
     return Source.single(first)
         .concat(rest)
         .map(this::linesOf)
         .filter(lines -> !lines.isEmpty())
         .backpressureTimeout(stall)
-        .watchTermination(
-            (nothing, sent) -> {
-              call.client().setAwaiting(room, true);
-              ClientConnection.Transfer download = call.client().beginTransfer();
-              sent.whenComplete(
-                  (done, failure) -> {
-                    download.end();
-                    call.client().setAwaiting(room, false);
-                    room.release();
-                  });
-              return nothing;
-            });
+        .watchTermination((nothing, sent) -> {
+          call.client().setAwaiting(room, true);
+          ClientConnection.Transfer download = call.client().beginTransfer();
+          sent.whenComplete((done, failure) -> {
+            download.end();
+            call.client().setAwaiting(room, false);
+            room.release();
+          });
+          return nothing;
+        });
   }
 
   private ByteString linesOf(ListOutcome.Page page) {
@@ -181,21 +177,19 @@ record KeyStream(
     return pages
         .apply(from(row))
         .exceptionally(KeyStream::asOverloaded)
-        .thenCompose(
-            outcome -> {
-              if (outcome instanceof ListOutcome.Page page) {
-                return CompletableFuture.completedFuture(page);
-              }
-              if (System.nanoTime() - sinceNanos > stall.toNanos()) {
-                return CompletableFuture.failedFuture(
-                    new StreamAbortedException(
-                        "aborted a streamed listing after a page failed repeatedly: " + outcome));
-              }
-              return CompletableFuture.supplyAsync(
-                      () -> row,
-                      CompletableFuture.delayedExecutor(
-                          RETRY_AFTER.toMillis(), TimeUnit.MILLISECONDS))
-                  .thenCompose(again -> page(again, sinceNanos));
-            });
+        .thenCompose(outcome -> {
+          if (outcome instanceof ListOutcome.Page page) {
+            return CompletableFuture.completedFuture(page);
+          }
+          if (System.nanoTime() - sinceNanos > stall.toNanos()) {
+            return CompletableFuture.failedFuture(
+                new StreamAbortedException(
+                    "aborted a streamed listing after a page failed repeatedly: " + outcome));
+          }
+          return CompletableFuture.supplyAsync(
+                  () -> row,
+                  CompletableFuture.delayedExecutor(RETRY_AFTER.toMillis(), TimeUnit.MILLISECONDS))
+              .thenCompose(again -> page(again, sinceNanos));
+        });
   }
 }

@@ -32,11 +32,10 @@ public final class OpenFeeds {
    * normally, because its reader would conclude that it has caught up.
    */
   public void endEventStreams() {
-    open.forEach(
-        (killSwitch, format) -> {
-          if (format == FeedFormat.EVENTS) {
-            killSwitch.abort(new Feed.CutException("this node is stopping"));
-          }
-        });
+    open.forEach((killSwitch, format) -> {
+      if (format == FeedFormat.EVENTS) {
+        killSwitch.abort(new Feed.CutException("this node is stopping"));
+      }
+    });
   }
 }

@@ -55,15 +55,14 @@ record PermittedBuckets(
     }
     return pages
         .apply(part.part(part.from(), part.to(), left, time))
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof ListOutcome.Page page)) {
-                return CompletableFuture.completedFuture(outcome);
-              }
-              found.addAll(page.entries());
-              return page.next() == null
-                  ? next(parts, index + 1, found, limit, deadlineNanos)
-                  : CompletableFuture.completedFuture(new ListOutcome.Page(found, page.next()));
-            });
+        .thenCompose(outcome -> {
+          if (!(outcome instanceof ListOutcome.Page page)) {
+            return CompletableFuture.completedFuture(outcome);
+          }
+          found.addAll(page.entries());
+          return page.next() == null
+              ? next(parts, index + 1, found, limit, deadlineNanos)
+              : CompletableFuture.completedFuture(new ListOutcome.Page(found, page.next()));
+        });
   }
 }

@@ -97,11 +97,10 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
     return () ->
         admin
             .backup(name)
-            .thenCompose(
-                old ->
-                    old == null
-                        ? schedule(name, schedule)
-                        : CompletableFuture.completedStage(refusalWithoutKeep(old)));
+            .thenCompose(old ->
+                old == null
+                    ? schedule(name, schedule)
+                    : CompletableFuture.completedStage(refusalWithoutKeep(old)));
   }
 
   /**

@@ -43,10 +43,8 @@ public record SettingsHandlers(Administration admin, BodyReader bodies, StoreCal
 
   private static HttpResponse shown(Map<String, String> values) {
     Map<String, Object> document = new TreeMap<>();
-    values.forEach(
-        (key, value) ->
-            document.put(
-                key, RuntimeSetting.isNumber(key) ? (Object) Integer.valueOf(value) : value));
+    values.forEach((key, value) ->
+        document.put(key, RuntimeSetting.isNumber(key) ? (Object) Integer.valueOf(value) : value));
     return Responses.ok(document);
   }
 

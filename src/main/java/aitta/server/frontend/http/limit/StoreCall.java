@@ -37,14 +37,13 @@ public record StoreCall(UnaryOperator<Duration> maxWait) {
     CompletionStage<A> answered =
         outcome.exceptionallyCompose(StoreCall::failed).thenApply(toResponse);
     Stages.start(operation)
-        .whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                outcome.complete(value);
-              } else {
-                outcome.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((value, failure) -> {
+          if (failure == null) {
+            outcome.complete(value);
+          } else {
+            outcome.completeExceptionally(failure);
+          }
+        });
     // The timer starts after the call, so that it cannot fire before the deadline of a write.
     outcome.orTimeout(maxWait.apply(timeout).toNanos(), TimeUnit.NANOSECONDS);
     return answered;

@@ -152,13 +152,12 @@ final class BatchRun {
       Step submitted = step;
       CompletableFuture<BatchResponse.Result> result = submit(submitted);
       boolean isAsynchronous = !result.isDone();
-      result.whenComplete(
-          (done, failure) -> {
-            completed(submitted, done, failure);
-            if (isAsynchronous) {
-              runReady();
-            }
-          });
+      result.whenComplete((done, failure) -> {
+        completed(submitted, done, failure);
+        if (isAsynchronous) {
+          runReady();
+        }
+      });
     }
   }
 

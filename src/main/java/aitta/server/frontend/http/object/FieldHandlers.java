@@ -53,11 +53,10 @@ public record FieldHandlers(Store store, HttpServerSettings settings) {
     StrongBuckets.check(read, properties);
     return store
         .submit(read, call.beginTrace(read.key()))
-        .thenApply(
-            outcome ->
-                outcome instanceof Outcome.FieldsRead fields
-                    ? FieldResponses.page(fields, kind)
-                    : Problems.response(OutcomeResponses.refusal(outcome)));
+        .thenApply(outcome ->
+            outcome instanceof Outcome.FieldsRead fields
+                ? FieldResponses.page(fields, kind)
+                : Problems.response(OutcomeResponses.refusal(outcome)));
   }
 
   private static FieldRange range(Key key, PartKind kind, Query query) throws Refusal {
@@ -126,22 +125,20 @@ public record FieldHandlers(Store store, HttpServerSettings settings) {
   CompletionStage<Outcome> readObject(Request.Read read, RequestScope scope) {
     return store
         .submit(read, scope)
-        .thenCompose(
-            outcome ->
-                outcome instanceof Outcome.ReadDone done && done.hasFields()
-                    ? readFirstPage(read, scope)
-                    : CompletableFuture.completedFuture(outcome));
+        .thenCompose(outcome ->
+            outcome instanceof Outcome.ReadDone done && done.hasFields()
+                ? readFirstPage(read, scope)
+                : CompletableFuture.completedFuture(outcome));
   }
 
   private CompletionStage<Outcome> readFirstPage(Request.Read read, RequestScope scope) {
     Key key = read.key();
     return store
         .submit(new Request.ReadFields(key, FIRST_PAGE, read.timeout()), scope)
-        .thenCompose(
-            outcome ->
-                outcome instanceof Outcome.FieldsRead first && first.page().fields().isEmpty()
-                    ? readObject(read, scope)
-                    : CompletableFuture.completedFuture(outcome));
+        .thenCompose(outcome ->
+            outcome instanceof Outcome.FieldsRead first && first.page().fields().isEmpty()
+                ? readObject(read, scope)
+                : CompletableFuture.completedFuture(outcome));
   }
 
   /**

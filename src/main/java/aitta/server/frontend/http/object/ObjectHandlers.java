@@ -55,12 +55,11 @@ public record ObjectHandlers(
     String sibling = query.etag("sibling");
     return fields
         .readObject(read, call.beginTrace(read.key()))
-        .thenApply(
-            outcome ->
-                outcome instanceof Outcome.FieldsRead fields
-                    ? FieldResponses.ofObject(fields, responses.token(fields.object()), conditions)
-                    : responses.toRead(
-                        outcome, sibling, conditions, RangeRequest.of(call), call.accept()));
+        .thenApply(outcome ->
+            outcome instanceof Outcome.FieldsRead fields
+                ? FieldResponses.ofObject(fields, responses.token(fields.object()), conditions)
+                : responses.toRead(
+                    outcome, sibling, conditions, RangeRequest.of(call), call.accept()));
   }
 
   public CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {

@@ -420,16 +420,14 @@ public final class ApiCall {
       ToLongFunction<T> furtherBytes) {
     AdmissionQueue.Slot part = enqueue.apply(Objects.requireNonNull(slot));
     releaseSlot();
-    return part.thenCompose(
-        mayRun ->
-            mayRun
-                ? Stages.start(work)
-                    .whenComplete(
-                        (result, failure) -> {
-                          part.charge(failure == null ? furtherBytes.applyAsLong(result) : 0);
-                          part.leave();
-                        })
-                : CompletableFuture.failedStage(BodyMemory.overloaded(part.refusal().detail())));
+    return part.thenCompose(mayRun ->
+        mayRun
+            ? Stages.start(work)
+                .whenComplete((result, failure) -> {
+                  part.charge(failure == null ? furtherBytes.applyAsLong(result) : 0);
+                  part.leave();
+                })
+            : CompletableFuture.failedStage(BodyMemory.overloaded(part.refusal().detail())));
   }
 
   /** Returns the admission slot. Every request under /v1/ has one when it reaches its route. */

@@ -64,19 +64,17 @@ public record BodyReader(
     }
     Runnable endUpload = entity.isStrict() ? () -> {} : call.client().beginTransfer()::end;
     return read(call, entity, limit, room)
-        .thenCompose(
-            body -> {
-              // Once a short body has arrived, a stop treats its request like any other.
-              if (body.length <= UnreadBody.SHORT_BODY_BYTES) {
-                endUpload.run();
-              }
-              return answer(call, use, body);
-            })
-        .whenComplete(
-            (answer, failure) -> {
-              endUpload.run();
-              room.release();
-            });
+        .thenCompose(body -> {
+          // Once a short body has arrived, a stop treats its request like any other.
+          if (body.length <= UnreadBody.SHORT_BODY_BYTES) {
+            endUpload.run();
+          }
+          return answer(call, use, body);
+        })
+        .whenComplete((answer, failure) -> {
+          endUpload.run();
+          room.release();
+        });
   }
 
   /** Like {@link #readThen}, for a body that must be one JSON object. */
@@ -110,11 +108,10 @@ public record BodyReader(
 
   private static CompletionStage<byte[]> readmit(ApiCall call, byte[] body) {
     return call.regainSlot()
-        .thenCompose(
-            mayRun ->
-                mayRun
-                    ? CompletableFuture.completedStage(body)
-                    : CompletableFuture.failedStage(call.notAdmitted()));
+        .thenCompose(mayRun ->
+            mayRun
+                ? CompletableFuture.completedStage(body)
+                : CompletableFuture.failedStage(call.notAdmitted()));
   }
 
   private static long announced(RequestEntity entity) {

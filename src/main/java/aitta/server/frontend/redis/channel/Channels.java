@@ -231,9 +231,8 @@ public final class Channels {
       List<ChannelMessage.SubscriberCount> subscriberCounts = new ArrayList<>();
       listeners
           .find(ask.bucket(), Kind.values()[ask.kind()], ask.names(), new Glob(pattern))
-          .forEach(
-              (name, count) ->
-                  subscriberCounts.add(new ChannelMessage.SubscriberCount(name, count)));
+          .forEach((name, count) ->
+              subscriberCounts.add(new ChannelMessage.SubscriberCount(name, count)));
       replyTo.tell(new ChannelMessage.SubscriberCounts(ask.id(), subscriberCounts));
     }
   }

@@ -103,14 +103,13 @@ final class Listeners {
           name, (long) byTopic.getOrDefault(new PubSubTopic(bucket, kind, name), Set.of()).size());
     }
     if (names.isEmpty()) {
-      byTopic.forEach(
-          (topic, all) -> {
-            if (topic.kind() == kind
-                && topic.bucket().equals(bucket)
-                && pattern.matches(topic.bytes())) {
-              found.put(topic.name(), (long) all.size());
-            }
-          });
+      byTopic.forEach((topic, all) -> {
+        if (topic.kind() == kind
+            && topic.bucket().equals(bucket)
+            && pattern.matches(topic.bytes())) {
+          found.put(topic.name(), (long) all.size());
+        }
+      });
     }
     return found;
   }

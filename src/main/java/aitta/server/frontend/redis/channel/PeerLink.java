@@ -116,12 +116,11 @@ final class PeerLink {
     long id = peers.open((from, reply) -> response.complete(reply));
     response
         .completeOnTimeout(null, timeLimits.publishAck().toMillis(), TimeUnit.MILLISECONDS)
-        .thenAccept(
-            reply -> {
-              peers.close(id);
-              answered(batch, reply);
-              sendNext();
-            });
+        .thenAccept(reply -> {
+          peers.close(id);
+          answered(batch, reply);
+          sendNext();
+        });
     List<Notice.Published> messages = batch.stream().map(OutgoingMessage::message).toList();
     peers.ask(
         node,

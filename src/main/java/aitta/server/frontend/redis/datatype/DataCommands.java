@@ -110,11 +110,10 @@ public final class DataCommands {
     try {
       command.blockTimeout().millis(call); // A transaction or script has not validated the timeout.
       return call.objects()
-          .atomically(
-              () ->
-                  call.emitsMissAndNewEvents()
-                      ? MissAndNewEvents.run(command, call)
-                      : command.handler().run(call));
+          .atomically(() ->
+              call.emitsMissAndNewEvents()
+                  ? MissAndNewEvents.run(command, call)
+                  : command.handler().run(call));
     } catch (WouldBlockException e) {
       if (call.isInTransaction()) {
         return e.timeoutReply();

@@ -64,13 +64,12 @@ final class SortCommands {
             .skip(Math.max(0, skipped))
             .limit(most < 0 ? Long.MAX_VALUE : most);
     List<byte[]> found = new ArrayList<>();
-    sorted.forEach(
-        element -> {
-          if (wanted.isEmpty()) {
-            found.add(element);
-          }
-          wanted.forEach(pattern -> found.add(lookUp(call, "GET", pattern, element)));
-        });
+    sorted.forEach(element -> {
+      if (wanted.isEmpty()) {
+        found.add(element);
+      }
+      wanted.forEach(pattern -> found.add(lookUp(call, "GET", pattern, element)));
+    });
     return target == null ? Reply.values(found) : store(call, target, found);
   }
 

@@ -181,11 +181,10 @@ public final class RedisCommandExecutor {
     boolean hasWaited = request.waiter() != null && request.waiter().waitedMillis() > 0;
     List<List<byte[]>> all = commands.commands();
     for (List<byte[]> arguments : commands.isTransaction() ? all : all.subList(0, 1)) {
-      out.writeResultOf(
-          () ->
-              DataCommands.run(
-                  new CommandCall(
-                      arguments, commands, bucket, objects, random, cursors, scripts, hasWaited)));
+      out.writeResultOf(() ->
+          DataCommands.run(
+              new CommandCall(
+                  arguments, commands, bucket, objects, random, cursors, scripts, hasWaited)));
     }
     // The sender of a repeated write could not tell a rollback from the loss of its first attempt.
     boolean isRepeated = request.dedupId() != null && request.dedupId().isRepeated();

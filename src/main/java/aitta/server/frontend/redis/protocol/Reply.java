@@ -80,11 +80,10 @@ public interface Reply {
   static Reply map(Map<String, Reply> all) {
     return out -> {
       out.map(all.size());
-      all.forEach(
-          (name, value) -> {
-            out.bulk(name);
-            value.writeTo(out);
-          });
+      all.forEach((name, value) -> {
+        out.bulk(name);
+        value.writeTo(out);
+      });
     };
   }
 

@@ -113,12 +113,11 @@ public final class SparePool implements AutoCloseable {
 
   /** Reduces the pool to the file reserved for deletions, or replaces that, in the background. */
   public void keepOnlyReserve() {
-    executor.execute(
-        () -> {
-          for (Path spare = takeSurplus(); spare != null; spare = takeSurplus()) {
-            deleteQuietly(spare);
-          }
-        });
+    executor.execute(() -> {
+      for (Path spare = takeSurplus(); spare != null; spare = takeSurplus()) {
+        deleteQuietly(spare);
+      }
+    });
     replaceReserve();
   }
 
@@ -191,23 +190,21 @@ public final class SparePool implements AutoCloseable {
 
   /** Truncates a sealed segment in the background to free its unused space. */
   public void trim(long generation, int end) {
-    executor.execute(
-        () -> {
-          Path segment = files.segment(generation);
-          if (!Files.exists(segment)) {
-            return;
-          }
-          try (Disk.Handle file = disk.write(segment)) {
-            SegmentHeader header = SegmentHeader.read(file, segment).orElse(null);
-            file.truncate(end);
-            if (header != null) {
-              file.write(header.encode(), file.size());
-            }
-          } catch (IOException e) {
-            log.warn(
-                "Cannot free the unused space of journal segment {}: {}", segment, e.toString());
-          }
-        });
+    executor.execute(() -> {
+      Path segment = files.segment(generation);
+      if (!Files.exists(segment)) {
+        return;
+      }
+      try (Disk.Handle file = disk.write(segment)) {
+        SegmentHeader header = SegmentHeader.read(file, segment).orElse(null);
+        file.truncate(end);
+        if (header != null) {
+          file.write(header.encode(), file.size());
+        }
+      } catch (IOException e) {
+        log.warn("Cannot free the unused space of journal segment {}: {}", segment, e.toString());
+      }
+    });
   }
 
   /**

@@ -138,12 +138,11 @@ class RangeTransferTest extends ReplicaFixture {
 
   private static List<KeyHash> hashesOf(List<KeySiblings> keys) {
     return keys.stream()
-        .map(
-            one ->
-                new KeyHash(
-                    MerkleTree.leafOf(one.key().token(), 128, LEAVES),
-                    one.key(),
-                    KeyIndex.hash(RowNames.of(one.key()), one.siblings())))
+        .map(one ->
+            new KeyHash(
+                MerkleTree.leafOf(one.key().token(), 128, LEAVES),
+                one.key(),
+                KeyIndex.hash(RowNames.of(one.key()), one.siblings())))
         .sorted(Comparator.comparing(KeyHash::leaf).thenComparing(KeyHash::key))
         .toList();
   }

@@ -300,13 +300,12 @@ class WholeRangeTest extends ReplicaFixture {
 
   private void awaitOtherIncarnation(long incarnation) {
     await()
-        .until(
-            () ->
-                replica
-                    .statistics
-                    .of(RANGE)
-                    .filter(replica -> replica.status().incarnation() != incarnation)
-                    .isPresent());
+        .until(() ->
+            replica
+                .statistics
+                .of(RANGE)
+                .filter(replica -> replica.status().incarnation() != incarnation)
+                .isPresent());
   }
 
   @Test
@@ -808,17 +807,15 @@ class WholeRangeTest extends ReplicaFixture {
 
   private void awaitDamageNoticed(long incarnation) {
     await()
-        .until(
-            () ->
-                replica
-                    .statistics
-                    .of(RANGE)
-                    .filter(
-                        now ->
-                            now.incarnation() != incarnation
-                                || now.recovery() == RecoveryState.UNVERIFIED
-                                    && replica.statistics.repairing().contains(RANGE))
-                    .isPresent());
+        .until(() ->
+            replica
+                .statistics
+                .of(RANGE)
+                .filter(now ->
+                    now.incarnation() != incarnation
+                        || now.recovery() == RecoveryState.UNVERIFIED
+                            && replica.statistics.repairing().contains(RANGE))
+                .isPresent());
   }
 
   /** Reports exchanges with owners that have nothing intact. */
@@ -838,12 +835,11 @@ class WholeRangeTest extends ReplicaFixture {
   private void mergeOutdated(Holes rows) {
     assertThat(replica.replica().status().hasOutdatedTable()).isTrue();
     await()
-        .until(
-            () -> {
-              replica.actor.tell(
-                  new RecoveryProtocol.MergeOutdated(replica.replica().incarnation(), rows));
-              return !replica.replica().status().hasOutdatedTable();
-            });
+        .until(() -> {
+          replica.actor.tell(
+              new RecoveryProtocol.MergeOutdated(replica.replica().incarnation(), rows));
+          return !replica.replica().status().hasOutdatedTable();
+        });
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
   }
 

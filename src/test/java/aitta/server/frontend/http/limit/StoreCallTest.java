@@ -41,10 +41,9 @@ class StoreCallTest {
     assertThat(run(() -> CompletableFuture.failedFuture(new RuntimeException())))
         .isCompletedExceptionally();
     assertThat(
-            run(
-                () -> {
-                  throw new IllegalStateException();
-                }))
+            run(() -> {
+              throw new IllegalStateException();
+            }))
         .isCompletedExceptionally();
     assertThat(run(() -> null)).isCompletedExceptionally();
     assertThat(run(() -> CompletableFuture.completedFuture(-1))).isCompletedExceptionally();

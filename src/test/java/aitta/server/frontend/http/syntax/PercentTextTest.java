@@ -53,11 +53,10 @@ class PercentTextTest {
     String plain =
         java.util.regex.Pattern.compile("%(..)")
             .matcher(text)
-            .replaceAll(
-                found -> {
-                  char c = (char) Integer.parseInt(found.group(1), 16);
-                  return c == '\\' || c == '$' ? "\\" + c : String.valueOf(c);
-                });
+            .replaceAll(found -> {
+              char c = (char) Integer.parseInt(found.group(1), 16);
+              return c == '\\' || c == '$' ? "\\" + c : String.valueOf(c);
+            });
     return plain.getBytes(StandardCharsets.ISO_8859_1);
   }
 

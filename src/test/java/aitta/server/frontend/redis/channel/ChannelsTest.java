@@ -129,11 +129,10 @@ class ChannelsTest {
     RecordingSubscriber subscriber = listen(1, Kind.CHANNEL, "news");
     // A node gets all messages until its first announcement of subscriptions has arrived.
     await()
-        .until(
-            () -> {
-              nodes.sent.set(0);
-              return publish(0, "weather", "0") == 0 && nodes.sent.get() == 0;
-            });
+        .until(() -> {
+          nodes.sent.set(0);
+          return publish(0, "weather", "0") == 0 && nodes.sent.get() == 0;
+        });
     assertThat(publish(0, "news", "1")).isEqualTo(1);
     assertThat(publish(0, "weather", "2")).isZero();
     assertThat(nodes.sent).hasValue(1);
@@ -145,13 +144,12 @@ class ChannelsTest {
     RecordingSubscriber subscriber = listen(1, Kind.CHANNEL, "news");
     nodes.of(1).leave(nodes.of(1).topic(BUCKET, Kind.CHANNEL, ascii("news")), subscriber);
     await()
-        .untilAsserted(
-            () -> {
-              nodes.of(1).refreshInterests();
-              long before = nodes.sent.get();
-              publish(0, "news", "1");
-              assertThat(nodes.sent).hasValue(before);
-            });
+        .untilAsserted(() -> {
+          nodes.of(1).refreshInterests();
+          long before = nodes.sent.get();
+          publish(0, "news", "1");
+          assertThat(nodes.sent).hasValue(before);
+        });
     assertThat(subscriber.all).isEmpty();
   }
 
@@ -168,11 +166,10 @@ class ChannelsTest {
     assertThat(cut.all).isEmpty();
     nodes.heal();
     await()
-        .untilAsserted(
-            () -> {
-              publish(0, "news", "again");
-              assertThat(cut.all).contains("again");
-            });
+        .untilAsserted(() -> {
+          publish(0, "news", "again");
+          assertThat(cut.all).contains("again");
+        });
   }
 
   @Test
@@ -197,12 +194,11 @@ class ChannelsTest {
     publish(0, "news", "lost");
     nodes.heal();
     await()
-        .untilAsserted(
-            () -> {
-              nodes.of(1).refreshInterests();
-              publish(0, "news", "heard");
-              assertThat(subscriber.all).contains("heard");
-            });
+        .untilAsserted(() -> {
+          nodes.of(1).refreshInterests();
+          publish(0, "news", "heard");
+          assertThat(subscriber.all).contains("heard");
+        });
     assertThat(subscriber.all).doesNotContain("lost");
   }
 

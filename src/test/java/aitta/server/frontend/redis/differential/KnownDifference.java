@@ -23,20 +23,18 @@ enum KnownDifference {
       c -> c.bothFail() && !c.haveSameReply() && (c.weSay("-ERR .*") || c.theySay("-ERR .*"))),
 
   /** Redis returns early for a missing key, and does not look at the other arguments. */
-  UNCHECKED_ARGUMENTS(
-      c ->
-          c.weSay("-ERR (syntax error|value is not an int|invalid expire|bit).*")
-              && c.theySay("nil|0|-1|\\[]|\\[\"0\", \\[]]")),
+  UNCHECKED_ARGUMENTS(c ->
+      c.weSay("-ERR (syntax error|value is not an int|invalid expire|bit).*")
+          && c.theySay("nil|0|-1|\\[]|\\[\"0\", \\[]]")),
 
   /** Redis accepts some options more than once. */
   REPEATED_OPTION(c -> c.weSay("-ERR syntax error") && c.repeatsOption()),
 
   /** In some places, Redis accepts whatever the C library parses as a number. */
-  NUMBER_SYNTAX(
-      c ->
-          c.weSay("-ERR.*(float|Invalid stream ID|XCLAIM option|invalid token).*")
-                  && c.hasWord(" 1|\\+1|0x10|1e400||\\(|-0")
-              || c.weSay(".*can't be converted into double")),
+  NUMBER_SYNTAX(c ->
+      c.weSay("-ERR.*(float|Invalid stream ID|XCLAIM option|invalid token).*")
+              && c.hasWord(" 1|\\+1|0x10|1e400||\\(|-0")
+          || c.weSay(".*can't be converted into double")),
 
   /** Aitta rounds a number that is too close to zero, while Redis refuses it. */
   UNDERFLOW(c -> c.theySay("-ERR.*(float|double).*") && (c.hasWord("1e-400") || c.is("SORT.*"))),
@@ -45,38 +43,34 @@ enum KnownDifference {
   DECIMAL_SUM(c -> c.is("H?INCRBYFLOAT") && c.bothSucceed() && c.differInRounding()),
 
   /** Redis refuses a count for which it could not allocate a reply. */
-  HUGE_COUNT(
-      c ->
-          c.is("[HZ]RAND.*|XAUTOCLAIM")
-              && c.theySay("-ERR (value is out of range|Insufficient memory.*)")
-              && c.hasWord("\\d{10,}")),
+  HUGE_COUNT(c ->
+      c.is("[HZ]RAND.*|XAUTOCLAIM")
+          && c.theySay("-ERR (value is out of range|Insufficient memory.*)")
+          && c.hasWord("\\d{10,}")),
 
   /** Redis leaves open the order of elements with equal text weights. */
-  SORT_ORDER(
-      c ->
-          c.is("SORT.*") && c.bothSucceed() && has(c.command(), "BY") && has(c.command(), "ALPHA")),
+  SORT_ORDER(c ->
+      c.is("SORT.*") && c.bothSucceed() && has(c.command(), "BY") && has(c.command(), "ALPHA")),
 
   /** Unless it stores the result, Redis sorts text only up to its first zero byte. */
-  SORT_ZERO_BYTE(
-      c ->
-          c.is("SORT.*")
-              && c.bothSucceed()
-              && has(c.command(), "ALPHA")
-              && !has(c.command(), "STORE")
-              && (c.theySay(".*\0.*") || c.hasWord("(?i)GET|LIMIT"))),
+  SORT_ZERO_BYTE(c ->
+      c.is("SORT.*")
+          && c.bothSucceed()
+          && has(c.command(), "ALPHA")
+          && !has(c.command(), "STORE")
+          && (c.theySay(".*\0.*") || c.hasWord("(?i)GET|LIMIT"))),
 
   /** Redis 7.0 lets the last id fall below a deleted id. Valkey refuses that, and so does Aitta. */
   LAST_ID_BELOW_DELETED(c -> c.weSay("-ERR .* smaller than current max_deleted_entry_id")),
 
   /** A calculation overflows in Redis 7.0, and Aitta refuses the number or calculates exactly. */
-  OVERFLOW(
-      c ->
-          c.hasWord("-?92233720368547758\\d\\d")
-              && (c.is("RESTORE.*|LPOS") && c.ours().isError()
-                  || c.is("BITFIELD")
-                      && has(c.command(), "SET")
-                      && has(c.command(), "SAT")
-                      && c.hasWord("-\\d{19}"))),
+  OVERFLOW(c ->
+      c.hasWord("-?92233720368547758\\d\\d")
+          && (c.is("RESTORE.*|LPOS") && c.ours().isError()
+              || c.is("BITFIELD")
+                  && has(c.command(), "SET")
+                  && has(c.command(), "SAT")
+                  && c.hasWord("-\\d{19}"))),
 
   /** Aitta's keys have 1 to 1,024 bytes. */
   KEY_LENGTH(c -> c.weSay("-ERR a key has 1 to 1024 bytes.*")),
@@ -85,17 +79,14 @@ enum KnownDifference {
    * Aitta notices an invalid subcommand, or option of ZRANK, when it runs the transaction, not when
    * it queues it.
    */
-  QUEUED_SUBCOMMAND(
-      c ->
-          c.weSay("\\+QUEUED")
-              && c.theySay("-ERR (unknown subcommand|wrong number .*(\\||rank)).*")),
+  QUEUED_SUBCOMMAND(c ->
+      c.weSay("\\+QUEUED") && c.theySay("-ERR (unknown subcommand|wrong number .*(\\||rank)).*")),
 
   /** Redis 7.0 turns a Lua number beyond the 64-bit range into the lowest integer. */
-  LUA_INTEGER(
-      c ->
-          c.mode().isScript()
-              && c.weSay(".*9223372036854775807.*")
-              && c.theySay(".*-9223372036854775808.*")),
+  LUA_INTEGER(c ->
+      c.mode().isScript()
+          && c.weSay(".*9223372036854775807.*")
+          && c.theySay(".*-9223372036854775808.*")),
 
   /** LuaJ has no negative zero, and no sign for NaN. */
   LUA_SIGN(c -> c.is("EVAL.*") && c.theySay(".*(-0(?![.\\d]*[1-9])|-nan).*") && c.bothSucceed()),
@@ -116,12 +107,11 @@ enum KnownDifference {
   SHEBANG(c -> c.is("EVAL.*") && c.command().size() > 1 && c.command().get(1).startsWith("#")),
 
   /** Aitta does not track accesses, and ignores the values of these options. */
-  ACCESS_STATISTICS(
-      c ->
-          c.is("RESTORE.*")
-              && c.theirs().isError()
-              && c.hasWord("(?i)IDLETIME|FREQ")
-              && !c.theySay("-BUSYKEY.*"));
+  ACCESS_STATISTICS(c ->
+      c.is("RESTORE.*")
+          && c.theirs().isError()
+          && c.hasWord("(?i)IDLETIME|FREQ")
+          && !c.theySay("-BUSYKEY.*"));
 
   /** A command after which the replies or the stored data differ. */
   record Case(Step.Mode mode, List<String> command, RespValue ours, RespValue theirs) {

@@ -39,14 +39,13 @@ class MeteredScriptsTest {
   private static String run(Meter meter, String script) {
     try {
       RespWriter out = new RespWriter(meter, Long.MAX_VALUE);
-      out.writeResultOf(
-          () ->
-              SCRIPTS.run(
-                  script.getBytes(ISO_8859_1),
-                  List.of(),
-                  TEXTS,
-                  (command, protocol) -> "+OK\r\n".getBytes(ISO_8859_1),
-                  meter));
+      out.writeResultOf(() ->
+          SCRIPTS.run(
+              script.getBytes(ISO_8859_1),
+              List.of(),
+              TEXTS,
+              (command, protocol) -> "+OK\r\n".getBytes(ISO_8859_1),
+              meter));
       return new String(out.takeAll(), ISO_8859_1).strip();
     } catch (RefusedError e) {
       return e.getMessage();

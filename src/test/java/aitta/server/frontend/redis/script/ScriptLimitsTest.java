@@ -91,15 +91,14 @@ class ScriptLimitsTest {
       })
   void scriptIsAbortedAtTheMemoryLimit(String script) {
     byte[] reply = ("$1000000\r\n" + "x".repeat(1_000_000) + "\r\n").getBytes(US_ASCII);
-    assertThatThrownBy(
-            () ->
-                new LuaScripts()
-                    .run(
-                        script.getBytes(US_ASCII),
-                        List.of(),
-                        List.of(),
-                        (command, protocol) -> reply,
-                        Meters.running(64 << 20, TestLimits.WAIT)))
+    assertThatThrownBy(() ->
+            new LuaScripts()
+                .run(
+                    script.getBytes(US_ASCII),
+                    List.of(),
+                    List.of(),
+                    (command, protocol) -> reply,
+                    Meters.running(64 << 20, TestLimits.WAIT)))
         .isInstanceOf(RefusedError.class)
         .hasMessage("the script needs more than 64 MiB");
   }
@@ -107,15 +106,9 @@ class ScriptLimitsTest {
   @Test
   void smallNodeAbortsAScriptAtItsLowerLimit() {
     byte[] script = "return #('x'):rep(2e7)".getBytes(US_ASCII);
-    assertThatThrownBy(
-            () ->
-                new LuaScripts()
-                    .run(
-                        script,
-                        List.of(),
-                        List.of(),
-                        null,
-                        Meters.running(16 << 20, TestLimits.WAIT)))
+    assertThatThrownBy(() ->
+            new LuaScripts()
+                .run(script, List.of(), List.of(), null, Meters.running(16 << 20, TestLimits.WAIT)))
         .hasMessage("the script needs more than 16 MiB");
   }
 

@@ -115,12 +115,11 @@ public final class DumpReader {
   /** Acts like {@link #repeat}, for items that are stored and leave nothing else behind. */
   private void storeEach(Runnable item) {
     long mark = call.meter().mark();
-    repeat(
-        () -> {
-          item.run();
-          call.meter().discardSince(mark);
-          call.meter().poll(0);
-        });
+    repeat(() -> {
+      item.run();
+      call.meter().discardSince(mark);
+      call.meter().poll(0);
+    });
   }
 
   /** Reads a listpack, and then items from it until it ends. */
@@ -229,36 +228,29 @@ public final class DumpReader {
     long entriesRead = type == OLD_STREAM ? Group.UNKNOWN : number();
     groups.restore(new Group(name, lastDelivered, entriesRead));
     Map<StreamId, Delivery> unowned = new TreeMap<>();
-    repeat(
-        () -> {
-          require(unowned.put(id(in), new Delivery(in.getLong(), number())) == null);
-          call.meter().poll(0);
-        });
-    repeat(
-        () -> {
-          byte[] consumer = text();
-          GroupCommands.checkName(consumer);
-          require(Objects.requireNonNull(groups.find(name)).consumer(consumer) == null);
-          groups.restore(new Consumer(name, consumer, in.getLong()));
-          if (type == NEW_STREAM) {
-            in.getLong(); // skip the consumer's last successful read time, added in Redis 7.2
-          }
-          repeat(
-              () -> {
-                StreamId id = id(in);
-                Delivery delivery = unowned.remove(id);
-                require(delivery != null);
-                long mark = call.meter().mark();
-                groups.restore(
-                    new Pending(
-                        name,
-                        id,
-                        consumer,
-                        Objects.requireNonNull(delivery).millis(),
-                        delivery.count()));
-                call.meter().discardSince(mark);
-              });
-        });
+    repeat(() -> {
+      require(unowned.put(id(in), new Delivery(in.getLong(), number())) == null);
+      call.meter().poll(0);
+    });
+    repeat(() -> {
+      byte[] consumer = text();
+      GroupCommands.checkName(consumer);
+      require(Objects.requireNonNull(groups.find(name)).consumer(consumer) == null);
+      groups.restore(new Consumer(name, consumer, in.getLong()));
+      if (type == NEW_STREAM) {
+        in.getLong(); // skip the consumer's last successful read time, added in Redis 7.2
+      }
+      repeat(() -> {
+        StreamId id = id(in);
+        Delivery delivery = unowned.remove(id);
+        require(delivery != null);
+        long mark = call.meter().mark();
+        groups.restore(
+            new Pending(
+                name, id, consumer, Objects.requireNonNull(delivery).millis(), delivery.count()));
+        call.meter().discardSince(mark);
+      });
+    });
     require(unowned.isEmpty());
   }
 
