@@ -17,10 +17,10 @@
   </licenses>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Reproducible archives: every entry carries this time. -->
-    <project.build.outputTimestamp>2027-01-06T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
     <!-- The commit that nodes report. With `auto`, the build asks Git, or uses `unknown` outside a Git repository. -->
     <aitta.commit>auto</aitta.commit>
     <!-- Aitta's part of the client jar. ClientJarIT checks that it needs only the dependencies in src/release/aitta-client.pom. -->
@@ -38,7 +38,7 @@
     <!-- Compresses continuous backups. -->
     <zstd.version>1.6.0-3</zstd.version>
     <!-- Stores backups in S3-compatible object stores. -->
-    <aws-sdk.version>2.61.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <!-- The transport of the Java client. -->
     <httpclient.version>5.7</httpclient.version>
     <picocli.version>4.7.7</picocli.version>
@@ -60,21 +60,21 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <archunit.version>1.5.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <openapi-generator.version>7.27.0</openapi-generator.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <spring-session.version>4.2.0</spring-session.version>
     <spring-integration.version>7.2.1</spring-integration.version>
     <jmh.version>1.37</jmh.version>
     <commonmark.version>0.33.0</commonmark.version>
-    <!-- Searches the documentation in the browser. -->
+    <!-- Searches the documentation in the browser. Version 7.5 has only modules, which a page opened from a disk cannot load. -->
     <fuse.version>7.1.0</fuse.version>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <error-prone.version>2.42.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <!-- Pekko and RocksDB need these JDK packages, which the jar's manifest opens too, and native code and sun.misc.Unsafe. -->
@@ -337,7 +337,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -346,10 +346,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -416,7 +416,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${jvm.opens} ${test.jvm} ${tests.no-aws} -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
@@ -432,7 +432,7 @@
       -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${jvm.opens} ${test.jvm} ${tests.no-aws} -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
@@ -625,8 +625,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <!-- This is the last version that supports Maven 3.8. -->
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>build-properties</id>
@@ -735,7 +734,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <phase>${client.docs.phase}</phase>
@@ -1096,7 +1095,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.7.1</version>
+            <version>2.11.1</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -1195,7 +1194,7 @@
           <plugin>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.27.0</version>
+            <version>1.1.0</version>
             <configuration>
               <oldVersion>
                 <file>
@@ -1291,7 +1290,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Checks the formatting, and compiles the main code with Error Prone and NullAway. These tools need JDK 17. -->
+      <!-- Checks the formatting, and compiles the main code with Error Prone and NullAway. -->
       <id>analysis</id>
       <build>
         <directory>target/analysis</directory>

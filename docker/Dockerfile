@@ -1,6 +1,6 @@
 # Build the image from the root of the source tree: docker build -f docker/Dockerfile -t aitta .
 
-FROM maven:3.9-eclipse-temurin-17 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /build
 # The build includes README.md, LICENSE and some tests in the documentation that it packages into the jar.
 COPY pom.xml README.md LICENSE ./
@@ -10,7 +10,6 @@ COPY src src
 ARG COMMIT
 RUN mvn -B -DskipTests -Daitta.commit="${COMMIT:-auto}" package
 
-# Java 25 can store JIT profiles in the class archive, so a new node reaches full speed sooner.
 FROM eclipse-temurin:25-jre
 RUN apt-get update \
     && apt-get install -y --no-install-recommends curl \

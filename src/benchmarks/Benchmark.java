@@ -284,7 +284,7 @@ class CountingAgent {
     Set<ThreadPoolExecutor> executors = new HashSet<>();
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       if (thread.getName().contains("dispatcher")) {
-        Object worker = Runtime.version().feature() < 19 ? field(thread, "target") : field(field(thread, "holder"), "task");
+        Object worker = field(field(thread, "holder"), "task");
         executors.add((ThreadPoolExecutor) field(worker, "this$0"));
       }
     }
@@ -951,7 +951,7 @@ class Cassandra extends Store {
     Path folder = emptyFolder();
     Path here = Path.of("src", "benchmarks").toAbsolutePath();
     Path jars = Benchmark.WORK.resolve("lib").resolve("cassandra");
-    List<String> options = new ArrayList<>(List.of("java"));
+    List<String> options = new ArrayList<>(List.of(System.getenv().getOrDefault("CASSANDRA_JAVA", "java")));
     Files.readAllLines(here.resolve("jvm.options")).stream().filter(line -> !line.startsWith("#")).forEach(options::add);
     try (Stream<Path> files = Files.list(jars)) {
       Path agent = files.filter(file -> file.getFileName().toString().startsWith("jamm-")).findFirst().orElseThrow();

@@ -15,7 +15,7 @@
 #
 # The first line of progress for each store, "fill", shows the first writes of its cold cluster. NODE_OPTS
 # replaces the JVM options of Aitta's nodes, which are -Xms512m -Xmx512m. Aitta runs on the JDK that built it, unless
-# JAVA_HOME is set. Cassandra runs on the java in the PATH, which must be version 17.
+# JAVA_HOME is set. CASSANDRA_JAVA names the java program for Cassandra, which needs version 17.
 #
 # The script needs Linux, target/aitta, and the programs openssl, etcd and redis-server if their stores are listed. It
 # downloads Cassandra and the client libraries once. The stores keep their data and logs in target/benchmarks.
@@ -28,5 +28,5 @@ for part in clients cassandra; do
   [ -d $lib/$part ] || [[ $part = cassandra && $1 != *cassandra* ]] \
     || mvn -B -q -f "$here/pom.xml" -P$part dependency:copy-dependencies -DoutputDirectory="$PWD/$lib/$part" -DincludeScope=runtime
 done
-exec java -Xms512m -Xmx512m -XX:+UseParallelGC -Dfile.encoding=UTF-8 -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
+exec java -Xms512m -Xmx512m -XX:+UseParallelGC -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
   -cp "$lib/clients/*" "$here/Benchmark.java" "$@"

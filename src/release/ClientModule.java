@@ -40,7 +40,7 @@ class ClientModule {
             .collect(Collectors.joining(File.pathSeparator));
     Path classes = shaded.resolveSibling("classes");
     String[] options = {
-      "--release=17",
+      "--release=25",
       "--module-path=" + modules,
       "--patch-module=aitta.client=" + shaded,
       "-d",

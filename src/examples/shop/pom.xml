@@ -16,6 +16,10 @@
   <version>1</version>
   <description>A Spring Boot service that keeps carts and sessions in Aitta.</description>
 
+  <properties>
+    <java.version>25</java.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>aitta</groupId>

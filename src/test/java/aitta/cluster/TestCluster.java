@@ -53,11 +53,11 @@ public final class TestCluster implements AutoCloseable {
   /**
    * JVM options that favour fast startup over peak speed, because most test nodes live for seconds.
    * The JVM compiles a method after few calls, but does not compile all methods of the class
-   * archive in advance. JDK 17 ignores the latter option.
+   * archive in advance.
    */
   public static final String FAST_STARTUP_OPTIONS =
       "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:+UseSerialGC -XX:-UsePerfData"
-          + " -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
+          + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
 
   private final String name;
   private final int size;

@@ -10,7 +10,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URL;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -116,10 +116,12 @@ public final class ConsoleHandlers {
     private static final int ETAG_BYTES = 12;
 
     /**
-     * Names are resolved against this file, because a class loader would cache each unknown name
-     * that a client sends.
+     * Names are appended to this address of {@code /aitta/}, because a class loader would cache
+     * each unknown name that a client sends.
      */
-    private static final URL ANCHOR = ConsoleFile.class.getResource("/aitta/console/" + PAGE);
+    private static final String ROOT =
+        String.valueOf(ConsoleFile.class.getResource("/aitta/console/" + PAGE))
+            .replaceFirst("console/[^/]*$", "");
 
     /**
      * Loads a file from the classpath, or returns null if there is none.
@@ -127,7 +129,7 @@ public final class ConsoleHandlers {
      * @param name the resource path relative to {@code /aitta}
      */
     static @Nullable ConsoleFile read(String name) {
-      try (InputStream in = new URL(ANCHOR, "../" + name).openStream()) {
+      try (InputStream in = URI.create(ROOT + name).toURL().openStream()) {
         byte[] bytes = in.readAllBytes();
         String etag = HexFormat.of().formatHex(Hashes.sha256(bytes), 0, ETAG_BYTES);
         return new ConsoleFile(typeOf(name), ByteString.fromArrayUnsafe(bytes), etag);
