@@ -13,6 +13,13 @@ maker=$(readlink "$base.jvm")
 java=${JAVA_HOME:+$JAVA_HOME/bin/java}
 [ -n "$java" ] || if [ -x "$maker" ]; then java=$maker; else java=java; fi
 
+# An older JVM would report only the version number of a class file.
+program=$(readlink -f "$(command -v "$java")")
+if grep -Eqs '^JAVA_VERSION="(1[0-9]?|2[0-4])[."-]' "${program%/bin/java}/release"; then
+  echo "aitta: $program is too old; install Java 25 or newer, and set JAVA_HOME to its directory" >&2
+  exit 1
+fi
+
 subcommand=$1
 
 # Keep only the character encoding of the user's locale. The JVM passes the locale to native code, where a decimal comma makes

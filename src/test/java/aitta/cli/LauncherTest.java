@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the launcher script and the build step that installs it. In place of {@code java}, the
@@ -147,6 +149,17 @@ class LauncherTest {
   void missingJarIsNamed() throws IOException {
     Files.delete(jar);
     assertThat(launch("", "get")).singleElement().asString().contains("cannot find " + jar);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1.8.0_412, false", "17.0.9, false", "24, false", "25.0.3, true", "26-ea, true"})
+  void javaBeforeVersion25IsRefusedWithAdvice(String version, boolean starts) throws IOException {
+    Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+    for (String home : List.of(javaHome, "")) { // Without a home, the PATH leads to the same JVM.
+      javaHome = home;
+      assertThat(launch("", "node").getLast())
+          .startsWith(starts ? "node" : "aitta: " + java + " is too old; install Java 25");
+    }
   }
 
   @Test
