@@ -82,8 +82,8 @@ public final class Score {
   }
 
   /**
-   * Returns the shortest decimal form of the score. In Java 17, {@code Double.toString} sometimes
-   * emits one digit more than necessary.
+   * Returns the shortest decimal form of the score. {@code Double.toString} can emit two digits
+   * where one is enough, as in 4.9E-324 for 5e-324.
    */
   private static BigDecimal shortest(double score) {
     BigDecimal number = new BigDecimal(Double.toString(score)).stripTrailingZeros();
