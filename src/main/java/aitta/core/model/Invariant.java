@@ -49,11 +49,8 @@ public final class Invariant {
   }
 
   /**
-   * Returns the violation that ends a chain of {@code instanceof} over a sealed type. Its message
-   * names only the type of the value, because the value may hold a client's keys and data.
-   *
-   * @param sealedType a class literal, from which {@code SealedChainsTest} learns which subtypes
-   *     the calling method must test for
+   * Returns the violation for a subtype that an earlier step should have handled. Its message names
+   * only the type of the value, because the value may hold a client's keys and data.
    */
   public static <T> Violation unexpectedType(Class<T> sealedType, @Nullable T value) {
     String type = value == null ? "null" : value.getClass().getName();

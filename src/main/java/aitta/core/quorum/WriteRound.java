@@ -249,24 +249,21 @@ public final class WriteRound {
   /** Records a node's response, and returns any hints that must be sent as a result. */
   public List<Send> replied(Reply reply) {
     List<Send> sends = new ArrayList<>();
-    if (reply instanceof Stored stored) {
-      stored(stored.from(), stored.caughtUp());
-    } else if (reply instanceof Busy) {
-      if (storing.contains(reply.from())) {
-        busy.add(reply.from());
-        toResend.add(reply.from());
+    switch (reply) {
+      case Stored stored -> stored(stored.from(), stored.caughtUp());
+      case Busy _ -> {
+        if (storing.contains(reply.from())) {
+          busy.add(reply.from());
+          toResend.add(reply.from());
+        }
       }
-    } else if (reply instanceof HintStored hint) {
-      hintStored(hint.from(), hint.targets());
-    } else if (reply instanceof NotStored) {
-      notStored(reply.from(), sends);
-    } else if (reply instanceof Sealed) {
-      sealed(reply.from(), sends);
-    } else if (reply instanceof HintNotStored) {
-      refusingHints.add(reply.from());
-      replaceHolder(reply.from(), sends);
-    } else {
-      throw Invariant.unexpectedType(Reply.class, reply);
+      case HintStored hint -> hintStored(hint.from(), hint.targets());
+      case NotStored _ -> notStored(reply.from(), sends);
+      case Sealed _ -> sealed(reply.from(), sends);
+      case HintNotStored _ -> {
+        refusingHints.add(reply.from());
+        replaceHolder(reply.from(), sends);
+      }
     }
     useSpareHolders(sends);
     return sends;

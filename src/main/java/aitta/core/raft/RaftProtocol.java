@@ -363,35 +363,31 @@ public final class RaftProtocol {
     boolean wasRecovering = role instanceof Recovering;
     long committedBefore = commitIndex;
     reaction = new EffectsBuilder(nowMillis);
-    if (fact instanceof Fact.Received received) {
-      MessageDispatch.take(this, received.from(), received.message());
-    } else if (fact instanceof Fact.Persisted persisted) {
-      disk = disk.persisted(persisted.number());
-      unwritten = unwrittenAfter(disk.durableIndex());
-      held = held.release(disk.number(), reaction().messages);
-    } else if (fact instanceof Fact.Propose propose) {
-      propose(propose);
-    } else if (fact instanceof Fact.Read read) {
-      read(read.number());
-    } else if (fact instanceof Fact.SnapshotInstalled copied) {
-      SnapshotTransfer.end(this, copied.at());
-      if (isCopyingSurvivor && isLossAccepted() && !canLead()) {
-        Recovering.lossAccepted(this);
+    switch (fact) {
+      case Fact.Received received ->
+          MessageDispatch.take(this, received.from(), received.message());
+      case Fact.Persisted persisted -> {
+        disk = disk.persisted(persisted.number());
+        unwritten = unwrittenAfter(disk.durableIndex());
+        held = held.release(disk.number(), reaction().messages);
       }
-    } else if (fact instanceof Fact.CommitLearned learned) {
-      if (isWhole() && entries.has(learned.at())) {
-        commitUpTo(learned.at().index());
+      case Fact.Propose propose -> propose(propose);
+      case Fact.Read read -> read(read.number());
+      case Fact.SnapshotInstalled copied -> {
+        SnapshotTransfer.end(this, copied.at());
+        if (isCopyingSurvivor && isLossAccepted() && !canLead()) {
+          Recovering.lossAccepted(this);
+        }
       }
-    } else if (fact instanceof Fact.Reconfigured reconfigured) {
-      Reconfiguration.learn(this, reconfigured.members());
-    } else if (fact instanceof Fact.PeerGone peer) {
-      reachable(peer.peer(), false);
-    } else if (fact instanceof Fact.PeerBack peer) {
-      reachable(peer.peer(), true);
-    } else if (fact instanceof Fact.Signal signal) {
-      signal(signal);
-    } else {
-      throw Invariant.unexpectedType(Fact.class, fact);
+      case Fact.CommitLearned learned -> {
+        if (isWhole() && entries.has(learned.at())) {
+          commitUpTo(learned.at().index());
+        }
+      }
+      case Fact.Reconfigured reconfigured -> Reconfiguration.learn(this, reconfigured.members());
+      case Fact.PeerGone peer -> reachable(peer.peer(), false);
+      case Fact.PeerBack peer -> reachable(peer.peer(), true);
+      case Fact.Signal signal -> signal(signal);
     }
     Effects effects = effects();
     checkHardState(before, wasRecovering);

@@ -1,6 +1,5 @@
 package aitta.core.request;
 
-import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
@@ -226,19 +225,12 @@ public sealed interface Request {
 
   /** Returns the size of the values or commands that the request writes, in bytes. */
   default long writtenBytes() {
-    if (this instanceof Write write) {
-      return write.content() == null ? 0 : write.content().value().length;
-    }
-    if (this instanceof Batch batch) {
-      return batch.requests().stream().mapToLong(Request::writtenBytes).sum();
-    }
-    if (this instanceof RunCommands run) {
-      return run.isRead() ? 0 : run.commands().length;
-    }
-    if (this instanceof Read || this instanceof ReadFields) {
-      return 0;
-    }
-    throw Invariant.unexpectedType(Request.class, this);
+    return switch (this) {
+      case Write write -> write.content() == null ? 0 : write.content().value().length;
+      case Batch batch -> batch.requests().stream().mapToLong(Request::writtenBytes).sum();
+      case RunCommands run -> run.isRead() ? 0 : run.commands().length;
+      case Read _, ReadFields _ -> 0;
+    };
   }
 
   /** Returns whether the request is safe to resend when its response may have been lost. */

@@ -85,29 +85,31 @@ public final class ReconfigurationRound {
     if (!replicaSet.isOwner(from)) {
       return;
     }
-    if (reply instanceof Acceptor.Decided news) {
-      if (news.replicaSet().epoch() > replicaSet.epoch()) {
-        decided = news.replicaSet();
-      }
-    } else if (reply instanceof Acceptor.Promised promised) {
-      if (phase == Phase.PREPARING) {
-        agreed.add(from);
-        AcceptedReplicaSet one = promised.accepted();
-        if (one != null && (found == null || one.proposal().compareTo(found.proposal()) > 0)) {
-          found = one;
+    switch (reply) {
+      case Acceptor.Decided news -> {
+        if (news.replicaSet().epoch() > replicaSet.epoch()) {
+          decided = news.replicaSet();
         }
       }
-    } else if (reply instanceof Acceptor.Sealed) {
-      if (phase == Phase.ACCEPTING) {
-        agreed.add(from);
+      case Acceptor.Promised promised -> {
+        if (phase == Phase.PREPARING) {
+          agreed.add(from);
+          AcceptedReplicaSet one = promised.accepted();
+          if (one != null && (found == null || one.proposal().compareTo(found.proposal()) > 0)) {
+            found = one;
+          }
+        }
       }
-    } else if (reply instanceof Acceptor.Rejected rejected) {
-      highest = rejected.promised().compareTo(highest) > 0 ? rejected.promised() : highest;
-      refused.add(from);
-    } else if (reply instanceof Acceptor.Unaware) {
-      refused.add(from);
-    } else {
-      throw Invariant.unexpectedType(Acceptor.Reply.class, reply);
+      case Acceptor.Sealed _ -> {
+        if (phase == Phase.ACCEPTING) {
+          agreed.add(from);
+        }
+      }
+      case Acceptor.Rejected rejected -> {
+        highest = rejected.promised().compareTo(highest) > 0 ? rejected.promised() : highest;
+        refused.add(from);
+      }
+      case Acceptor.Unaware _ -> refused.add(from);
     }
   }
 

@@ -1,6 +1,5 @@
 package aitta.core.strong;
 
-import aitta.core.model.Invariant;
 import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.GroupRecord.Pending;
@@ -90,17 +89,15 @@ public final class ConsumerGroups {
     if (group == null) {
       group = create(saved.group(), StreamId.ZERO, Group.UNKNOWN);
     }
-    if (saved instanceof Group position) {
-      group.moveTo(position.lastDelivered(), position.entriesRead());
-    } else if (saved instanceof Consumer consumer) {
-      group.markSeen(consumer.name(), consumer.seenMillis());
-    } else if (saved instanceof Pending entry) {
-      if (group.consumer(entry.consumer()) == null) {
-        group.markSeen(entry.consumer(), entry.deliveredMillis());
+    switch (saved) {
+      case Group position -> group.moveTo(position.lastDelivered(), position.entriesRead());
+      case Consumer consumer -> group.markSeen(consumer.name(), consumer.seenMillis());
+      case Pending entry -> {
+        if (group.consumer(entry.consumer()) == null) {
+          group.markSeen(entry.consumer(), entry.deliveredMillis());
+        }
+        group.assign(entry.id(), entry.consumer(), entry.deliveredMillis(), entry.deliveries());
       }
-      group.assign(entry.id(), entry.consumer(), entry.deliveredMillis(), entry.deliveries());
-    } else {
-      throw Invariant.unexpectedType(GroupRecord.class, saved);
     }
   }
 

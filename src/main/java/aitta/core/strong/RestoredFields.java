@@ -1,7 +1,6 @@
 package aitta.core.strong;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.version.Version;
 import java.nio.BufferUnderflowException;
@@ -50,16 +49,12 @@ public final class RestoredFields {
       return name.length == StreamId.BYTES && StreamEntries.Entry.decode(value).size() % 2 == 0;
     }
     GroupRecord row = GroupRecord.decode(name, value);
-    byte[] consumer;
-    if (row instanceof GroupRecord.Consumer one) {
-      consumer = one.name();
-    } else if (row instanceof GroupRecord.Pending entry) {
-      consumer = entry.consumer();
-    } else if (row instanceof GroupRecord.Group) {
-      consumer = new byte[0];
-    } else {
-      throw Invariant.unexpectedType(GroupRecord.class, row);
-    }
+    byte[] consumer =
+        switch (row) {
+          case GroupRecord.Consumer one -> one.name();
+          case GroupRecord.Pending entry -> entry.consumer();
+          case GroupRecord.Group _ -> new byte[0];
+        };
     return Arrays.equals(row.fieldName(), name)
         && Math.max(row.group().length, consumer.length) <= GroupRecord.MAX_NAME_BYTES;
   }

@@ -1,6 +1,5 @@
 package aitta.server.store;
 
-import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.core.request.ListRequest;
@@ -31,55 +30,52 @@ public record ConsistencyCheck(int ranges, Function<String, Spread> spreads)
     implements Predicate<PeerMessage.PeerRequest> {
   @Override
   public boolean test(PeerMessage.PeerRequest request) {
-    if (request instanceof EventualMessage.ReplicaRequest ofReplica) {
-      return !isStrong(ofReplica.key().bucket());
-    } else if (request instanceof EventualMessage.HintRequest ofHint) {
-      return !isStrong(ofHint.key().bucket());
-    } else if (request instanceof EventualMessage.Forward forward) {
-      return !isStrong(forward.write().key().bucket());
-    } else if (request instanceof StrongMessage.ForwardToLeader forward) {
-      Key key = forward.request().key();
-      Spread spread = spreads.apply(key.bucket());
-      return spread != Spread.APART && spread.rangeOf(key, ranges) == forward.range();
-    } else if (request instanceof RangeMessage.FetchChanges feed) {
-      return feed.strong() == isStrong(feed.bucket());
-    } else if (request instanceof ListingMessage.ListRows listing) {
-      String bucket = ListRequest.bucketOf(listing.show(), listing.from());
-      return bucket == null || listing.ledOnly() == isStrong(bucket);
-    }
-    // The remaining requests do not read or write a bucket's keys in an engine that a coordinator
-    // chose. Those about a range are named one by one, because a new one may need a check, as
-    // FetchChanges does.
-    if (request instanceof StrongMessage.RaftPayload
-        || request instanceof StrongMessage.LeaderSuspected
-        || request instanceof StrongMessage.FetchObjects
-        || request instanceof StrongMessage.FetchRows
-        || request instanceof RangeMessage.Compare
-        || request instanceof RangeMessage.FetchLeaves
-        || request instanceof RangeMessage.ListKeys
-        || request instanceof RangeMessage.FetchSiblings
-        || request instanceof RangeMessage.FetchPiece
-        || request instanceof RangeMessage.StoreSiblings
-        || request instanceof RangeMessage.FetchCollection
-        || request instanceof RangeMessage.ApproveCollection
-        || request instanceof RangeMessage.ApplyCollection
-        || request instanceof RangeMessage.FindHints
-        || request instanceof RangeMessage.Confirm
-        || request instanceof RangeMessage.StartRepair
-        || request instanceof RangeMessage.StartCollection
-        || request instanceof RangeMessage.RepairProgress
-        || request instanceof RangeMessage.AcceptLoss
-        || request instanceof OwnerMessage.OwnershipRequest
-        || request instanceof ChannelMessage.PubSubRequest
-        || request instanceof ControlMessage.ControlRequest
-        || request instanceof FeedMessage.Watch
-        || request instanceof NodeReport
-        || request instanceof RelayMessage
-        || request instanceof PeerMessage.Greet
-        || request instanceof PeerMessage.Unreadable) {
-      return true;
-    }
-    throw Invariant.unexpectedType(PeerMessage.PeerRequest.class, request);
+    return switch (request) {
+      case EventualMessage.ReplicaRequest ofReplica -> !isStrong(ofReplica.key().bucket());
+      case EventualMessage.HintRequest ofHint -> !isStrong(ofHint.key().bucket());
+      case EventualMessage.Forward forward -> !isStrong(forward.write().key().bucket());
+      case StrongMessage.ForwardToLeader forward -> {
+        Key key = forward.request().key();
+        Spread spread = spreads.apply(key.bucket());
+        yield spread != Spread.APART && spread.rangeOf(key, ranges) == forward.range();
+      }
+      case RangeMessage.FetchChanges feed -> feed.strong() == isStrong(feed.bucket());
+      case ListingMessage.ListRows listing -> {
+        String bucket = ListRequest.bucketOf(listing.show(), listing.from());
+        yield bucket == null || listing.ledOnly() == isStrong(bucket);
+      }
+      // The remaining requests do not read or write a bucket's keys in an engine that a coordinator
+      // chose. Those about a range are named one by one, because a new one may need a check, as
+      // FetchChanges does.
+      case StrongMessage.RaftPayload _,
+          StrongMessage.LeaderSuspected _,
+          StrongMessage.FetchObjects _,
+          StrongMessage.FetchRows _,
+          RangeMessage.Compare _,
+          RangeMessage.FetchLeaves _,
+          RangeMessage.ListKeys _,
+          RangeMessage.FetchSiblings _,
+          RangeMessage.FetchPiece _,
+          RangeMessage.StoreSiblings _,
+          RangeMessage.FetchCollection _,
+          RangeMessage.ApproveCollection _,
+          RangeMessage.ApplyCollection _,
+          RangeMessage.FindHints _,
+          RangeMessage.Confirm _,
+          RangeMessage.StartRepair _,
+          RangeMessage.StartCollection _,
+          RangeMessage.RepairProgress _,
+          RangeMessage.AcceptLoss _,
+          OwnerMessage.OwnershipRequest _,
+          ChannelMessage.PubSubRequest _,
+          ControlMessage.ControlRequest _,
+          FeedMessage.Watch _,
+          NodeReport _,
+          RelayMessage _,
+          PeerMessage.Greet _,
+          PeerMessage.Unreadable _ ->
+          true;
+    };
   }
 
   private boolean isStrong(String bucket) {

@@ -5,7 +5,6 @@ import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.core.model.BoundedMap;
 import aitta.core.model.ExplainedFailure;
-import aitta.core.model.Invariant;
 import aitta.server.backup.continuous.BaseFile;
 import aitta.server.backup.continuous.StoredShare;
 import aitta.server.backup.format.BackupHistory;
@@ -317,22 +316,15 @@ public final class NodeBackup {
     if (known != null) {
       return new Status(known);
     }
-    if (kind instanceof StoredShare.OneTime once) {
-      return done(share.storage(), once.manifest(), once.bytes());
-    }
-    if (kind instanceof StoredShare.TooOld old) {
-      return new Status(node(State.FAILED, null, 0, share.storage(), old.advice()));
-    }
-    if (kind instanceof StoredShare.Continuous) {
-      return new Status(node(State.DONE, null, 0, share.storage(), null));
-    }
-    if (kind instanceof StoredShare.Unfinished) {
-      return new Status(node(State.FAILED, null, 0, share.storage(), STOPPED));
-    }
-    if (kind instanceof StoredShare.Absent) {
-      return null;
-    }
-    throw Invariant.unexpectedType(StoredShare.Kind.class, kind);
+    return switch (kind) {
+      case StoredShare.OneTime once -> done(share.storage(), once.manifest(), once.bytes());
+      case StoredShare.TooOld old ->
+          new Status(node(State.FAILED, null, 0, share.storage(), old.advice()));
+      case StoredShare.Continuous _ -> new Status(node(State.DONE, null, 0, share.storage(), null));
+      case StoredShare.Unfinished _ ->
+          new Status(node(State.FAILED, null, 0, share.storage(), STOPPED));
+      case StoredShare.Absent _ -> null;
+    };
   }
 
   /**

@@ -1,6 +1,5 @@
 package aitta.server.backup.storage;
 
-import aitta.core.model.Invariant;
 import aitta.server.support.config.BackupLocation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,13 +55,10 @@ public interface BackupStorage {
    * @param scratch a local directory in which an upload to a bucket collects its current part
    */
   static BackupStorage at(BackupLocation location, Path scratch) {
-    if (location instanceof BackupLocation.Bucket bucket) {
-      return BucketStorage.at(bucket, scratch);
-    }
-    if (location instanceof BackupLocation.Directory directory) {
-      return new DirectoryStorage(directory.path());
-    }
-    throw Invariant.unexpectedType(BackupLocation.class, location);
+    return switch (location) {
+      case BackupLocation.Bucket bucket -> BucketStorage.at(bucket, scratch);
+      case BackupLocation.Directory directory -> new DirectoryStorage(directory.path());
+    };
   }
 
   /** Returns a subfolder, without accessing it. */

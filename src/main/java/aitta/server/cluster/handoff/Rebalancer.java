@@ -1,6 +1,5 @@
 package aitta.server.cluster.handoff;
 
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.Owners;
@@ -392,33 +391,35 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
 
   private void followRound(RangeChange change) {
     int range = change.range;
-    ReconfigurationRound.Step step = Objects.requireNonNull(change.round).step();
-    if (step instanceof ReconfigurationRound.Prepare prepare) {
-      for (NodeId owner : prepare.to()) {
-        ask(
-            change,
-            owner,
-            id -> new OwnerMessage.Prepare(id, range, prepare.epoch(), prepare.proposal()));
+    switch (Objects.requireNonNull(change.round).step()) {
+      case ReconfigurationRound.Prepare prepare -> {
+        for (NodeId owner : prepare.to()) {
+          ask(
+              change,
+              owner,
+              id -> new OwnerMessage.Prepare(id, range, prepare.epoch(), prepare.proposal()));
+        }
       }
-    } else if (step instanceof ReconfigurationRound.Accept accept) {
-      change.open.closeAll(); // The accept phase also includes owners that have not promised yet.
-      for (NodeId owner : accept.to()) {
-        ask(change, owner, id -> new OwnerMessage.Accept(id, accept.proposal(), accept.next()));
+      case ReconfigurationRound.Accept accept -> {
+        change.open.closeAll(); // The accept phase also includes owners that have not promised yet.
+        for (NodeId owner : accept.to()) {
+          ask(change, owner, id -> new OwnerMessage.Accept(id, accept.proposal(), accept.next()));
+        }
       }
-    } else if (step instanceof ReconfigurationRound.Done done) {
-      decided(done.replicaSet());
-    } else if (step instanceof ReconfigurationRound.GiveUp gaveUp) {
-      change.open.closeAll();
-      change.highest = gaveUp.highest();
-      change.round = null;
-      change.notBeforeNanos = shared.clock().nanos() + shared.random().nextLong(5 * PAUSE_NANOS);
-    } else if (step instanceof ReconfigurationRound.Wait) {
-      if (change.open.byId().isEmpty()) { // All owners have responded, but too few of them agreed.
+      case ReconfigurationRound.Done done -> decided(done.replicaSet());
+      case ReconfigurationRound.GiveUp gaveUp -> {
+        change.open.closeAll();
+        change.highest = gaveUp.highest();
         change.round = null;
-        change.notBeforeNanos = shared.clock().nanos() + PAUSE_NANOS;
+        change.notBeforeNanos = shared.clock().nanos() + shared.random().nextLong(5 * PAUSE_NANOS);
       }
-    } else {
-      throw Invariant.unexpectedType(ReconfigurationRound.Step.class, step);
+      case ReconfigurationRound.Wait _ -> {
+        if (change.open.byId().isEmpty()) {
+          // All owners have responded, but too few of them agreed.
+          change.round = null;
+          change.notBeforeNanos = shared.clock().nanos() + PAUSE_NANOS;
+        }
+      }
     }
   }
 

@@ -78,12 +78,11 @@ public final class PeerFormat {
     if (ColdFormat.has(message)) {
       boolean isReply = message instanceof PeerMessage.PeerResponse;
       start(out, isReply ? COLD_REPLY : COLD_REQUEST, message).putRaw(ColdFormat.encode(message));
-    } else if (message instanceof PeerMessage.PeerRequest request) {
-      writeRequest(request, out);
-    } else if (message instanceof PeerMessage.PeerResponse response) {
-      writeReply(response, out);
     } else {
-      throw Invariant.unexpectedType(PeerMessage.class, message);
+      switch (message) {
+        case PeerMessage.PeerRequest request -> writeRequest(request, out);
+        case PeerMessage.PeerResponse response -> writeReply(response, out);
+      }
     }
   }
 

@@ -1,7 +1,6 @@
 package aitta.server.cluster.peer;
 
 import aitta.core.codec.FeatureLevel;
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -336,31 +335,24 @@ public final class Peers {
 
   private void take(Envelope envelope, long lateMillis, long deadlineNanos) {
     NodeId from = envelope.from();
-    if (envelope.message() instanceof PeerMessage.Greeted greeted) {
-      clusterClock.received(from, greeted.wallMillis(), lateMillis);
-      return;
-    }
     if (envelope.message() instanceof NodeReport report) {
       clusterClock.received(from, report.wallMillis(), lateMillis);
     }
-    if (envelope.message() instanceof PeerMessage.PeerResponse reply) {
-      deliver(from, reply);
-      return;
+    switch (envelope.message()) {
+      case PeerMessage.Greeted greeted ->
+          clusterClock.received(from, greeted.wallMillis(), lateMillis);
+      case PeerMessage.PeerResponse reply -> deliver(from, reply);
+      case PeerMessage.Greet greet -> {
+        int level = FeatureLevel.NEWEST.number();
+        tell(from, new PeerMessage.Greeted(greet.id(), level, clusterClock.ownMillis()));
+      }
+      case PeerMessage.Unreadable unreadable -> {
+        LOG.warn("Node {} sent {}", from, unreadable.why());
+        tell(from, notUnderstood(unreadable.id(), "node " + self + " got " + unreadable.why()));
+      }
+      case PeerMessage.PeerRequest request ->
+          local.answer(from, request, deadlineNanos, responderFor(from));
     }
-    if (!(envelope.message() instanceof PeerMessage.PeerRequest peerRequest)) {
-      throw Invariant.unexpectedType(PeerMessage.class, envelope.message());
-    }
-    if (peerRequest instanceof PeerMessage.Greet greet) {
-      int level = FeatureLevel.NEWEST.number();
-      tell(from, new PeerMessage.Greeted(greet.id(), level, clusterClock.ownMillis()));
-      return;
-    }
-    if (peerRequest instanceof PeerMessage.Unreadable unreadable) {
-      LOG.warn("Node {} sent {}", from, unreadable.why());
-      tell(from, notUnderstood(peerRequest.id(), "node " + self + " got " + unreadable.why()));
-      return;
-    }
-    local.answer(from, peerRequest, deadlineNanos, responderFor(from));
   }
 
   /** Sends a request to this node. The response goes straight to {@code replyTo}. */

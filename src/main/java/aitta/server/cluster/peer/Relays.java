@@ -1,6 +1,5 @@
 package aitta.server.cluster.peer;
 
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.RelayMessage;
 import aitta.server.support.clock.NodeClock;
@@ -130,16 +129,16 @@ public final class Relays implements PeerTransport {
       if (links.isDirect(message.target())) {
         sendTo(message.target(), message);
       }
-    } else if (message instanceof RelayMessage.Carried carried) {
-      local.accept(PeerFormat.decode(carried.envelope()));
-    } else if (message instanceof RelayMessage.Probe probe) {
-      sendTo(
-          envelope.from(),
-          new RelayMessage.ProbeResponse(0, self, probe.origin(), probe.sentNanos()));
-    } else if (message instanceof RelayMessage.ProbeResponse response) {
-      confirm(response.origin(), new Path(envelope.from(), response.sentNanos()));
     } else {
-      throw Invariant.unexpectedType(RelayMessage.class, message);
+      switch (message) {
+        case RelayMessage.Carried carried -> local.accept(PeerFormat.decode(carried.envelope()));
+        case RelayMessage.Probe probe ->
+            sendTo(
+                envelope.from(),
+                new RelayMessage.ProbeResponse(0, self, probe.origin(), probe.sentNanos()));
+        case RelayMessage.ProbeResponse response ->
+            confirm(response.origin(), new Path(envelope.from(), response.sentNanos()));
+      }
     }
   }
 

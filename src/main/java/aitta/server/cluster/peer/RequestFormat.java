@@ -4,7 +4,6 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.fairness.Tenant;
-import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.raft.Confirmation;
 import aitta.core.request.ConsistencyLevel;
@@ -39,32 +38,33 @@ final class RequestFormat {
   private RequestFormat() {}
 
   static void write(Request request, Output out) {
-    if (request instanceof Request.RunCommands run) {
-      int kind = run.waiter() != null ? BLOCKING : run.dedupId() != null ? RETRIABLE : COMMANDS;
-      boolean isRepeated = kind == RETRIABLE && Objects.requireNonNull(run.dedupId()).isRepeated();
-      PeerFormat.writeKey(run.key(), out.putByte(kind))
-          .putBytes(run.commands())
-          .putByte(run.isRead() ? READ : isRepeated ? REPEATED : CHANGE)
-          .putVarint(run.timeout().toMillis());
-      if (run.waiter() != null) {
-        write(run.waiter(), out);
-      } else if (run.dedupId() != null) {
-        out.putLong(run.dedupId().node()).putVarint(run.dedupId().number());
-        out.putVarint(run.dedupId().sequence());
+    switch (request) {
+      case Request.RunCommands run -> {
+        int kind = run.waiter() != null ? BLOCKING : run.dedupId() != null ? RETRIABLE : COMMANDS;
+        boolean isRepeated =
+            kind == RETRIABLE && Objects.requireNonNull(run.dedupId()).isRepeated();
+        PeerFormat.writeKey(run.key(), out.putByte(kind))
+            .putBytes(run.commands())
+            .putByte(run.isRead() ? READ : isRepeated ? REPEATED : CHANGE)
+            .putVarint(run.timeout().toMillis());
+        if (run.waiter() != null) {
+          write(run.waiter(), out);
+        } else if (run.dedupId() != null) {
+          out.putLong(run.dedupId().node()).putVarint(run.dedupId().number());
+          out.putVarint(run.dedupId().sequence());
+        }
       }
-    } else if (request instanceof Request.Read read) {
-      writeValueRead(read, out.putByte(VALUE_READ));
-    } else if (request instanceof Request.Write write && isOverwrite(write)) {
-      writeOverwrite(write, out.putByte(OVERWRITE));
-    } else if (request instanceof Request.Batch several) {
-      out.putByte(BATCH).putVarint(several.timeout().toMillis());
-      out.putVarint(several.requests().size());
-      several.requests().forEach(one -> write(one, out));
-    } else if (request instanceof Request.Write || request instanceof Request.ReadFields) {
-      out.putByte(KINDS.indexOf(request.getClass()))
-          .putBytes(ColdFormat.RECORDS.encode(request, request.getClass()));
-    } else {
-      throw Invariant.unexpectedType(Request.class, request);
+      case Request.Read read -> writeValueRead(read, out.putByte(VALUE_READ));
+      case Request.Write write when isOverwrite(write) ->
+          writeOverwrite(write, out.putByte(OVERWRITE));
+      case Request.Batch several -> {
+        out.putByte(BATCH).putVarint(several.timeout().toMillis());
+        out.putVarint(several.requests().size());
+        several.requests().forEach(one -> write(one, out));
+      }
+      case Request.Write _, Request.ReadFields _ ->
+          out.putByte(KINDS.indexOf(request.getClass()))
+              .putBytes(ColdFormat.RECORDS.encode(request, request.getClass()));
     }
   }
 

@@ -1,6 +1,5 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.SharedContext;
@@ -150,20 +149,21 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
    */
   private Behavior<Event> follow(List<ExchangeStep> steps, @Nullable Call answered) {
     for (ExchangeStep step : steps) {
-      if (step instanceof ExchangeStep.End end) {
-        return end(end);
+      switch (step) {
+        case ExchangeStep.End end -> {
+          return end(end);
+        }
+        case ExchangeStep.SendRequest request -> {
+          Call call = new Call(request);
+          calls.put(call.step.tag(), call);
+          if (answered != null && call.request instanceof RangeMessage.StoreSiblings) {
+            // The piece that has just arrived keeps its memory until it is stored.
+            call.memory = answered.memory;
+            answered.memory = null;
+          }
+          send(call);
+        }
       }
-      if (!(step instanceof ExchangeStep.SendRequest request)) {
-        throw Invariant.unexpectedType(ExchangeStep.class, step);
-      }
-      Call call = new Call(request);
-      calls.put(call.step.tag(), call);
-      if (answered != null && call.request instanceof RangeMessage.StoreSiblings) {
-        // The piece that has just arrived keeps its memory until it is stored.
-        call.memory = answered.memory;
-        answered.memory = null;
-      }
-      send(call);
     }
     return this;
   }

@@ -1,6 +1,5 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
@@ -290,34 +289,37 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
           range,
           new CollectionRound.End(
               0, "the range's owners or the ring's members changed during the round"));
-    } else if (step instanceof CollectionRound.Approve approve) {
-      one.proposal = approve.proposal();
-      ask(
-          range,
-          owners.of(range),
-          id ->
-              new RangeMessage.ApproveCollection(
-                  id, range, approve.number(), approve.proposal(), approve.keys()));
-    } else if (step instanceof CollectionRound.Apply apply) {
-      ask(
-          range,
-          owners.of(range),
-          id ->
-              new RangeMessage.ApplyCollection(
-                  id, range, apply.number(), apply.proposal(), apply.keys()));
-    } else if (step instanceof CollectionRound.AskHints hints) {
-      List<Key> keys = hints.keys().stream().map(DeadKey::key).toList();
-      ask(range, owners.members(), id -> new RangeMessage.FindHints(id, range, keys));
-    } else if (step instanceof CollectionRound.ListPage page) {
-      listPage(range, page);
-    } else if (step instanceof CollectionRound.End end) {
-      ended(range, end);
-    } else if (step instanceof CollectionRound.Pause || step instanceof CollectionRound.Settle) {
-      Duration wait = step == CollectionRound.Pause.INSTANCE ? PAUSE : settings.settleTime();
-      timers.startSingleTimer(new Settled(range), new Settled(range), wait);
-      stopPaging(range);
-    } else {
-      throw Invariant.unexpectedType(CollectionRound.Step.class, step);
+      return;
+    }
+    switch (step) {
+      case CollectionRound.Wait _ -> {}
+      case CollectionRound.Approve approve -> {
+        one.proposal = approve.proposal();
+        ask(
+            range,
+            owners.of(range),
+            id ->
+                new RangeMessage.ApproveCollection(
+                    id, range, approve.number(), approve.proposal(), approve.keys()));
+      }
+      case CollectionRound.Apply apply ->
+          ask(
+              range,
+              owners.of(range),
+              id ->
+                  new RangeMessage.ApplyCollection(
+                      id, range, apply.number(), apply.proposal(), apply.keys()));
+      case CollectionRound.AskHints hints -> {
+        List<Key> keys = hints.keys().stream().map(DeadKey::key).toList();
+        ask(range, owners.members(), id -> new RangeMessage.FindHints(id, range, keys));
+      }
+      case CollectionRound.ListPage page -> listPage(range, page);
+      case CollectionRound.End end -> ended(range, end);
+      case CollectionRound.Pause _, CollectionRound.Settle _ -> {
+        Duration wait = step == CollectionRound.Pause.INSTANCE ? PAUSE : settings.settleTime();
+        timers.startSingleTimer(new Settled(range), new Settled(range), wait);
+        stopPaging(range);
+      }
     }
   }
 

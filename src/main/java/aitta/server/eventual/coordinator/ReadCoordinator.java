@@ -1,6 +1,5 @@
 package aitta.server.eventual.coordinator;
 
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ReadRound;
 import aitta.core.request.Outcome;
@@ -248,27 +247,26 @@ final class ReadCoordinator implements Coordinator {
   }
 
   private Coordinator follow() {
-    ReadRound.Step step = round.step();
-    if (step instanceof ReadRound.SendRequests asking) {
-      asking.requests().forEach(this::ask);
-      return this;
-    }
-    if (step instanceof ReadRound.Respond answer) {
-      running.keepReply(answer.merged().valueBytes());
-      running.answer(
-          new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
-      if (sealed.isEmpty() && shared.clock().nanos() - running.deadlineNanos() < 0) {
-        // Skip read repair if an owner is blocked by a pending change of owners, because its
-        // replica accepts no writes. Also skip it after the deadline. This process may have been
-        // paused for a long time, and the values that it read may have been deleted and their
-        // tombstones garbage-collected. A repair would then resurrect the values.
-        answer.repairs().forEach(stale -> repair(stale, answer.merged()));
+    switch (round.step()) {
+      case ReadRound.SendRequests asking -> {
+        asking.requests().forEach(this::ask);
+        return this;
       }
-    } else if (step instanceof ReadRound.GiveUp gaveUp) {
-      running.answer(
-          new Outcome.QuorumNotMet(gaveUp.required(), gaveUp.received(), describe(gaveUp)));
-    } else {
-      throw Invariant.unexpectedType(ReadRound.Step.class, step);
+      case ReadRound.Respond answer -> {
+        running.keepReply(answer.merged().valueBytes());
+        running.answer(
+            new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
+        if (sealed.isEmpty() && shared.clock().nanos() - running.deadlineNanos() < 0) {
+          // Skip read repair if an owner is blocked by a pending change of owners, because its
+          // replica accepts no writes. Also skip it after the deadline. This process may have been
+          // paused for a long time, and the values that it read may have been deleted and their
+          // tombstones garbage-collected. A repair would then resurrect the values.
+          answer.repairs().forEach(stale -> repair(stale, answer.merged()));
+        }
+      }
+      case ReadRound.GiveUp gaveUp ->
+          running.answer(
+              new Outcome.QuorumNotMet(gaveUp.required(), gaveUp.received(), describe(gaveUp)));
     }
     close();
     return ENDED;

@@ -185,25 +185,23 @@ class WriteCoordinator implements Coordinator {
    */
   final Coordinator executeSteps() {
     for (WriteStep step : write.steps()) {
-      if (step instanceof WriteRound.Send send) {
-        send(send);
-      } else if (step instanceof WriteStep.Replicate next) {
-        replicate(next.version(), next.isStored());
-      } else if (step instanceof WriteStep.Assign next) {
-        assign(next.replaced());
-      } else if (step instanceof WriteStep.Succeed done) {
-        running.answer(succeeded(done.count()));
-      } else if (step instanceof WriteStep.Fail failed) {
-        Outcome notMet =
-            WriteOutcomes.notMet(write.route(), request, failed.count(), failed.catchingUp());
-        running.answer(wasRefusedByDisk ? notMet.causedByFullDisk() : notMet);
-      } else if (step == WriteStep.End.INSTANCE) {
-        close();
-        return ENDED;
-      } else if (step == WriteStep.ReadContext.INSTANCE) {
-        return readContext();
-      } else {
-        throw Invariant.unexpectedType(WriteStep.class, step);
+      switch (step) {
+        case WriteRound.Send send -> send(send);
+        case WriteStep.Replicate next -> replicate(next.version(), next.isStored());
+        case WriteStep.Assign next -> assign(next.replaced());
+        case WriteStep.Succeed done -> running.answer(succeeded(done.count()));
+        case WriteStep.Fail failed -> {
+          Outcome notMet =
+              WriteOutcomes.notMet(write.route(), request, failed.count(), failed.catchingUp());
+          running.answer(wasRefusedByDisk ? notMet.causedByFullDisk() : notMet);
+        }
+        case WriteStep.End.INSTANCE -> {
+          close();
+          return ENDED;
+        }
+        case WriteStep.ReadContext.INSTANCE -> {
+          return readContext();
+        }
       }
     }
     if (running.isAnswered() && !mayLinger()) {
@@ -435,31 +433,32 @@ class WriteCoordinator implements Coordinator {
     trace("sent to", send.to());
     Sent sent = sent();
     Siblings siblings = sent.version().siblings();
-    if (send instanceof WriteRound.SendHint hint) {
-      shared.statistics().fallbacks().increment();
-      running.send(
-          hint.to(),
-          new EventualMessage.StoreHint(sent.hintId(), request.key(), hint.targets(), siblings),
-          HINT_BUDGET_MILLIS);
-    } else if (send instanceof WriteRound.SendOptionalHint hint) {
-      if (shared.hasSpaceForOptionalHints().getAsBoolean()) {
+    switch (send) {
+      case WriteRound.SendHint hint -> {
+        shared.statistics().fallbacks().increment();
         running.send(
             hint.to(),
-            new EventualMessage.StoreHint(0, request.key(), hint.targets(), siblings),
+            new EventualMessage.StoreHint(sent.hintId(), request.key(), hint.targets(), siblings),
             HINT_BUDGET_MILLIS);
       }
-    } else if (send instanceof WriteRound.SendStore) {
-      running.send(
-          send.to(),
-          new EventualMessage.Store(
-              sent.storeId(),
-              request.key(),
-              siblings,
-              sent.own().incarnation(),
-              sent.own().seqNr(),
-              sent.route().epoch()));
-    } else {
-      throw Invariant.unexpectedType(WriteRound.Send.class, send);
+      case WriteRound.SendOptionalHint hint -> {
+        if (shared.hasSpaceForOptionalHints().getAsBoolean()) {
+          running.send(
+              hint.to(),
+              new EventualMessage.StoreHint(0, request.key(), hint.targets(), siblings),
+              HINT_BUDGET_MILLIS);
+        }
+      }
+      case WriteRound.SendStore _ ->
+          running.send(
+              send.to(),
+              new EventualMessage.Store(
+                  sent.storeId(),
+                  request.key(),
+                  siblings,
+                  sent.own().incarnation(),
+                  sent.own().seqNr(),
+                  sent.route().epoch()));
     }
   }
 

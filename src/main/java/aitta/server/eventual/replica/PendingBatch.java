@@ -197,16 +197,16 @@ final class PendingBatch {
    */
   List<Event> takeEvents(Map<NodeId, PeerPosition> peerPositions) {
     List<Event> events = new ArrayList<>(2);
-    Change oldest = changes.pollFirst();
-    if (oldest instanceof Versions versions) {
-      events.add(new RangeReplica.VersionsStored(takeKeys(versions), peerPositions));
-      if (!versions.byKey().isEmpty()) {
-        changes.addFirst(versions);
+    switch (changes.pollFirst()) {
+      case Versions versions -> {
+        events.add(new RangeReplica.VersionsStored(takeKeys(versions), peerPositions));
+        if (!versions.byKey().isEmpty()) {
+          changes.addFirst(versions);
+        }
       }
-    } else if (oldest instanceof Collected collected) {
-      events.add(new TombstoneProtocol.TombstonesCollected(collected.collection()));
-    } else if (oldest != null) {
-      throw Invariant.unexpectedType(Change.class, oldest);
+      case Collected collected ->
+          events.add(new TombstoneProtocol.TombstonesCollected(collected.collection()));
+      case null -> {}
     }
     if (acceptor != null && changes.isEmpty()) {
       events.add(

@@ -395,16 +395,13 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private Behavior<Command> onReport(RangeReplica.Report report) {
     if (!(phase instanceof Running running)) {
       return Behaviors.same();
-    } else if (report instanceof RangeReplica.Ready ready) {
-      return onReady(ready, running);
-    } else if (report instanceof RangeReplica.Restarting restarting) {
-      return onRestarting(restarting, running);
-    } else if (report instanceof RangeReplica.Damaged damaged) {
-      return onDamaged(damaged);
-    } else if (report instanceof RangeReplica.Outdated outdated) {
-      return onUnusable(outdated);
     }
-    throw Invariant.unexpectedType(RangeReplica.Report.class, report);
+    return switch (report) {
+      case RangeReplica.Ready ready -> onReady(ready, running);
+      case RangeReplica.Restarting restarting -> onRestarting(restarting, running);
+      case RangeReplica.Damaged damaged -> onDamaged(damaged);
+      case RangeReplica.Outdated outdated -> onUnusable(outdated);
+    };
   }
 
   private Behavior<Command> onReady(RangeReplica.Ready ready, Running running) {

@@ -2,7 +2,6 @@ package aitta.server.persistence.journal;
 
 import aitta.core.codec.Hashes;
 import aitta.core.codec.Rope;
-import aitta.core.model.Invariant;
 import aitta.server.persistence.journal.index.IdIndex;
 import aitta.server.persistence.journal.index.JournalIndex;
 import aitta.server.persistence.journal.segment.JournalException;
@@ -93,25 +92,26 @@ final class GroupWriter implements Runnable {
 
   private void accept(Submission submission) {
     try {
-      if (submission instanceof Submission.Write write) {
-        for (Submission.Events events : write.records()) {
-          append(events);
+      switch (submission) {
+        case Submission.Write write -> {
+          for (Submission.Events events : write.records()) {
+            append(events);
+          }
+          if (write.mustSync()) {
+            group.requireSync();
+          }
         }
-        if (write.mustSync()) {
-          group.requireSync();
+        case Submission.Delete delete -> delete(delete);
+        case Submission.Shrink _ -> {
+          commitAndSync();
+          active.shrink();
         }
-      } else if (submission instanceof Submission.Delete delete) {
-        delete(delete);
-      } else if (submission instanceof Submission.Shrink) {
-        commitAndSync();
-        active.shrink();
-      } else if (submission instanceof Submission.RollOver) {
-        commitAndSync();
-        active.rollOver(false);
-        active.dropEmpty();
-      } else if (!(submission instanceof Submission.Barrier
-          || submission instanceof Submission.Probe)) {
-        throw Invariant.unexpectedType(Submission.class, submission);
+        case Submission.RollOver _ -> {
+          commitAndSync();
+          active.rollOver(false);
+          active.dropEmpty();
+        }
+        case Submission.Barrier _, Submission.Probe _ -> {}
       }
       group.addCallback(submission.outcome());
     } catch (JournalException refused) {

@@ -3,7 +3,6 @@ package aitta.server.store.admin;
 import aitta.api.ClusterReport;
 import aitta.api.MovePlan;
 import aitta.core.codec.FeatureLevel;
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.Moves;
@@ -252,17 +251,14 @@ public record MemberAdmin(
 
   /** Explains why a change has not been applied, given the latest verdict on it. */
   private static MemberOutcome refusal(DeparturePlan.Verdict verdict, String id) {
-    if (verdict instanceof DeparturePlan.Refused refused) {
-      return new MemberOutcome.Conflict(refused.reason());
-    }
-    if (verdict instanceof DeparturePlan.Granted) {
-      return new MemberOutcome.Conflict(
-          "the cluster membership changed while this request was running; try again");
-    }
-    if (verdict instanceof DeparturePlan.Unknown) {
-      return new MemberOutcome.Unknown("no node of the ring has the id '" + id + "'");
-    }
-    throw Invariant.unexpectedType(DeparturePlan.Verdict.class, verdict);
+    return switch (verdict) {
+      case DeparturePlan.Refused refused -> new MemberOutcome.Conflict(refused.reason());
+      case DeparturePlan.Granted _ ->
+          new MemberOutcome.Conflict(
+              "the cluster membership changed while this request was running; try again");
+      case DeparturePlan.Unknown _ ->
+          new MemberOutcome.Unknown("no node of the ring has the id '" + id + "'");
+    };
   }
 
   private static MovePlan plan(List<Moves.Move> moves, Forecast forecast) {

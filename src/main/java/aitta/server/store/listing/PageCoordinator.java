@@ -1,6 +1,5 @@
 package aitta.server.store.listing;
 
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.model.Spread;
 import aitta.core.request.ConsistencyLevel;
@@ -147,15 +146,13 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   }
 
   private Behavior<Command> follow() {
-    ListingRound.Step step = round.step();
-    if (step instanceof ListingRound.Done over) {
-      return round.isMoving() ? pause() : end(over.outcome());
-    }
-    if (!(step instanceof ListingRound.Wait)) {
-      throw Invariant.unexpectedType(ListingRound.Step.class, step);
-    }
-    round.nextRequests().forEach(this::ask);
-    return this;
+    return switch (round.step()) {
+      case ListingRound.Done over -> round.isMoving() ? pause() : end(over.outcome());
+      case ListingRound.Wait _ -> {
+        round.nextRequests().forEach(this::ask);
+        yield this;
+      }
+    };
   }
 
   /**

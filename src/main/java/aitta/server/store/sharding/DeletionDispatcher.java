@@ -4,7 +4,6 @@ import aitta.api.DeletionReport;
 import aitta.core.fairness.ShareStatistics;
 import aitta.core.fairness.Shares;
 import aitta.core.fairness.Tenant;
-import aitta.core.model.Invariant;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -155,16 +154,18 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
   }
 
   private Behavior<Command> onEntityResponse(BulkDeletion.Response response) {
-    if (response instanceof BulkDeletion.Ready ready) {
-      Start start = takeOffer(ready.id());
-      if (start != null) {
-        ready.entity().tell(BulkDeletion.Run.INSTANCE);
-        started(start.job().sharded(), start);
+    switch (response) {
+      case BulkDeletion.Ready ready -> {
+        Start start = takeOffer(ready.id());
+        if (start != null) {
+          ready.entity().tell(BulkDeletion.Run.INSTANCE);
+          started(start.job().sharded(), start);
+        }
       }
-    } else if (response instanceof BulkDeletion.Progress progress) {
-      return onReport(progress.report());
-    } else if (!(response instanceof BulkDeletion.Unknown)) {
-      throw Invariant.unexpectedType(BulkDeletion.Response.class, response);
+      case BulkDeletion.Progress progress -> {
+        return onReport(progress.report());
+      }
+      case BulkDeletion.Unknown _ -> {}
     }
     return this;
   }

@@ -3,7 +3,6 @@ package aitta.server.store.sharding;
 import aitta.api.DeletionReport;
 import aitta.core.fairness.ShareStatistics;
 import aitta.core.fairness.Tenant;
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlOutcome;
 import aitta.server.cluster.control.ControlRequests;
@@ -65,18 +64,15 @@ public record Deletions(
                 replyTo -> new DeletionDispatcher.Start(job, tenant, deadlineNanos, replyTo),
                 nodes.timeLimits().deletionResponse(),
                 scheduler))
-        .thenApply(response -> {
-          if (response instanceof DeletionDispatcher.Started started) {
-            return new NodeReply.Given<>(started.report());
-          }
-          if (!(response instanceof DeletionDispatcher.Refused)) {
-            throw Invariant.unexpectedType(DeletionDispatcher.StartResponse.class, response);
-          }
-          return response == DeletionDispatcher.Refused.TOO_MANY
-              ? new NodeReply.Given<>(null)
-              : new NodeReply.NotReady<>(
-                  "this node was too slow to start the deletion; nothing was deleted, try again");
-        });
+        .thenApply(response ->
+            switch (response) {
+              case DeletionDispatcher.Started started -> new NodeReply.Given<>(started.report());
+              case DeletionDispatcher.Refused refused ->
+                  refused == DeletionDispatcher.Refused.TOO_MANY
+                      ? new NodeReply.Given<>(null)
+                      : new NodeReply.NotReady<>(
+                          "this node was too slow to start the deletion; nothing was deleted, try again");
+            });
   }
 
   /**

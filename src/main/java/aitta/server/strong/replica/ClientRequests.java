@@ -195,12 +195,11 @@ final class ClientRequests implements LeaderExecution.Host {
   }
 
   private void submit(LeaderExecution.@Nullable Step executed) {
-    if (executed instanceof LeaderExecution.ProposeEntry write) {
-      step.accept(new Fact.Propose(write.at(), new Change(write.effects())));
-    } else if (executed instanceof LeaderExecution.ConfirmLeadership read) {
-      step.accept(new Fact.Read(read.read()));
-    } else if (executed != null) {
-      throw Invariant.unexpectedType(LeaderExecution.Step.class, executed);
+    switch (executed) {
+      case LeaderExecution.ProposeEntry write ->
+          step.accept(new Fact.Propose(write.at(), new Change(write.effects())));
+      case LeaderExecution.ConfirmLeadership read -> step.accept(new Fact.Read(read.read()));
+      case null -> {}
     }
   }
 
@@ -230,20 +229,14 @@ final class ClientRequests implements LeaderExecution.Host {
 
   void onNotification(Effects.Notification notification) {
     NodeId leader = raft.leader().orElse(null);
-    if (notification instanceof Effects.ReadConfirmed read) {
-      pending.confirmed(read.number());
-    } else if (notification instanceof Effects.ReadRejected read) {
-      pending.unconfirmed(read.number(), leader);
-    } else if (notification instanceof Effects.ProposalRejected proposal) {
-      pending.rejected(proposal.at(), leader);
-    } else if (notification instanceof Effects.ProposalUncertain) {
-      pending.deposed(leader);
-    } else if (notification instanceof Effects.FetchSnapshot
-        || notification instanceof Effects.OwnershipEnded) {
-      pending.fail(); // The table is about to be replaced or deleted.
-    } else if (!(notification instanceof Effects.RebuildTable
-        || notification instanceof Effects.RollbackDetected)) {
-      throw Invariant.unexpectedType(Effects.Notification.class, notification);
+    switch (notification) {
+      case Effects.ReadConfirmed read -> pending.confirmed(read.number());
+      case Effects.ReadRejected read -> pending.unconfirmed(read.number(), leader);
+      case Effects.ProposalRejected proposal -> pending.rejected(proposal.at(), leader);
+      case Effects.ProposalUncertain _ -> pending.deposed(leader);
+      case Effects.FetchSnapshot _, Effects.OwnershipEnded _ ->
+          pending.fail(); // The table is about to be replaced or deleted.
+      case Effects.RebuildTable _, Effects.RollbackDetected _ -> {}
     }
   }
 

@@ -4,7 +4,6 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.codec.Rope;
-import aitta.core.model.Invariant;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.strong.replica.RaftReplica.EntriesAppended;
 import aitta.server.strong.replica.RaftReplica.EntriesApplied;
@@ -76,31 +75,30 @@ public final class RaftEventSerializer extends ManifestSerializer {
   }
 
   private static void write(Event event, Output out) {
-    if (event instanceof EntriesAppended appended) {
-      out.putByte(ENTRIES_APPENDED);
-      writeList(appended.entries(), entry -> RaftFormat.write(entry, out), out);
-    } else if (event instanceof EntriesApplied applied) {
-      out.putByte(ENTRIES_APPLIED).putVarint(applied.upTo());
-    } else if (event instanceof EntriesTruncated truncated) {
-      out.putByte(ENTRIES_TRUNCATED).putVarint(truncated.keep());
-    } else if (event instanceof TermAndVoteRecorded recorded) {
-      out.putByte(TERM_AND_VOTE_RECORDED).putRaw(RaftFormat.encode(recorded.state()));
-    } else if (event instanceof LogCompacted compacted) {
-      out.putByte(LOG_COMPACTED).putRaw(RaftFormat.encode(compacted.base()));
-    } else if (event instanceof PromisesRecorded recorded) {
-      out.putByte(PROMISES_RECORDED).putRaw(RaftFormat.encode(recorded.promises()));
-    } else if (event instanceof LossRecorded recorded) {
-      out.putByte(LOSS_RECORDED).putLong(recorded.loss());
-    } else if (event instanceof SnapshotChunkInstalled chunk) {
-      out.putByte(SNAPSHOT_CHUNK_INSTALLED);
-      writeList(chunk.differences(), row -> write(row, out), out);
-    } else if (event instanceof SnapshotCompleted snapshot) {
-      out.putByte(SNAPSHOT_COMPLETED).putRaw(RaftFormat.encode(snapshot.at()));
-    } else if (event instanceof ObjectsDiscarded discarded) {
-      out.putByte(OBJECTS_DISCARDED);
-      writeList(discarded.rows(), out::putBytes, out);
-    } else {
-      throw Invariant.unexpectedType(Event.class, event);
+    switch (event) {
+      case EntriesAppended appended -> {
+        out.putByte(ENTRIES_APPENDED);
+        writeList(appended.entries(), entry -> RaftFormat.write(entry, out), out);
+      }
+      case EntriesApplied applied -> out.putByte(ENTRIES_APPLIED).putVarint(applied.upTo());
+      case EntriesTruncated truncated -> out.putByte(ENTRIES_TRUNCATED).putVarint(truncated.keep());
+      case TermAndVoteRecorded recorded ->
+          out.putByte(TERM_AND_VOTE_RECORDED).putRaw(RaftFormat.encode(recorded.state()));
+      case LogCompacted compacted ->
+          out.putByte(LOG_COMPACTED).putRaw(RaftFormat.encode(compacted.base()));
+      case PromisesRecorded recorded ->
+          out.putByte(PROMISES_RECORDED).putRaw(RaftFormat.encode(recorded.promises()));
+      case LossRecorded recorded -> out.putByte(LOSS_RECORDED).putLong(recorded.loss());
+      case SnapshotChunkInstalled chunk -> {
+        out.putByte(SNAPSHOT_CHUNK_INSTALLED);
+        writeList(chunk.differences(), row -> write(row, out), out);
+      }
+      case SnapshotCompleted snapshot ->
+          out.putByte(SNAPSHOT_COMPLETED).putRaw(RaftFormat.encode(snapshot.at()));
+      case ObjectsDiscarded discarded -> {
+        out.putByte(OBJECTS_DISCARDED);
+        writeList(discarded.rows(), out::putBytes, out);
+      }
     }
     out.endRecord();
   }

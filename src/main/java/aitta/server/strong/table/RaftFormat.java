@@ -4,7 +4,6 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.codec.Rope;
-import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
@@ -118,38 +117,33 @@ public final class RaftFormat {
   }
 
   private static void write(Message.Body body, Output out) {
-    if (body instanceof Message.Append append) {
-      write(append.before(), out.putByte(1)).putVarint(append.entries().size());
-      append.entries().forEach(entry -> write(entry, out));
-      out.putVarint(append.commitIndex()).putVarint(append.minMatchIndex());
-    } else if (body instanceof Message.Appended appended) {
-      out.putByte(2).putVarint(appended.index());
-    } else if (body instanceof Message.Committed decided) {
-      write(decided.last(), out.putByte(3)).putVarint(decided.minMatchIndex());
-    } else if (body instanceof Message.Confirm confirm) {
-      out.putByte(4).putVarint(confirm.read());
-    } else if (body instanceof Message.Confirmed confirmed) {
-      out.putByte(5).putVarint(confirmed.read());
-    } else if (body instanceof Message.RequestVote request) {
-      write(request.last(), out.putByte(6)).putByte(request.isPreVote() ? 1 : 0);
-    } else if (body instanceof Message.Vote vote) {
-      out.putByte(7).putByte(vote.isPreVote() ? 1 : 0);
-    } else if (body instanceof Message.AppendRejected lacks) {
-      out.putByte(8).putVarint(lacks.index()).putVarint(lacks.last());
-    } else if (body instanceof Message.SnapshotRequired needed) {
-      write(needed.base(), out.putByte(9));
-    } else if (body instanceof Message.RecoveryResponse recalled) {
-      Holdings has = recalled.has();
-      write(has.log(), write(recalled.newest(), out.putByte(10).putLong(recalled.id())));
-      out.putByte((recalled.isForgotten() ? 1 : 0) + (recalled.loss() == Loss.NONE ? 0 : 2));
-      write(has.entry(), write(has.table(), out)).putByte(detailOf(recalled.loss()));
-    } else if (body instanceof Message.RecoveryRequest recall) {
-      write(recall.newest(), out.putByte(11).putLong(recall.id()))
-          .putByte(recall.hasVoted() ? 1 : 0);
-    } else if (body instanceof Message.Signal signal) {
-      out.putByte(FIRST_SIGNAL + signal.ordinal());
-    } else {
-      throw Invariant.unexpectedType(Message.Body.class, body);
+    switch (body) {
+      case Message.Append append -> {
+        write(append.before(), out.putByte(1)).putVarint(append.entries().size());
+        append.entries().forEach(entry -> write(entry, out));
+        out.putVarint(append.commitIndex()).putVarint(append.minMatchIndex());
+      }
+      case Message.Appended appended -> out.putByte(2).putVarint(appended.index());
+      case Message.Committed decided ->
+          write(decided.last(), out.putByte(3)).putVarint(decided.minMatchIndex());
+      case Message.Confirm confirm -> out.putByte(4).putVarint(confirm.read());
+      case Message.Confirmed confirmed -> out.putByte(5).putVarint(confirmed.read());
+      case Message.RequestVote request ->
+          write(request.last(), out.putByte(6)).putByte(request.isPreVote() ? 1 : 0);
+      case Message.Vote vote -> out.putByte(7).putByte(vote.isPreVote() ? 1 : 0);
+      case Message.AppendRejected lacks ->
+          out.putByte(8).putVarint(lacks.index()).putVarint(lacks.last());
+      case Message.SnapshotRequired needed -> write(needed.base(), out.putByte(9));
+      case Message.RecoveryResponse recalled -> {
+        Holdings has = recalled.has();
+        write(has.log(), write(recalled.newest(), out.putByte(10).putLong(recalled.id())));
+        out.putByte((recalled.isForgotten() ? 1 : 0) + (recalled.loss() == Loss.NONE ? 0 : 2));
+        write(has.entry(), write(has.table(), out)).putByte(detailOf(recalled.loss()));
+      }
+      case Message.RecoveryRequest recall ->
+          write(recall.newest(), out.putByte(11).putLong(recall.id()))
+              .putByte(recall.hasVoted() ? 1 : 0);
+      case Message.Signal signal -> out.putByte(FIRST_SIGNAL + signal.ordinal());
     }
   }
 

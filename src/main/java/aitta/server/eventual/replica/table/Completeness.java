@@ -1,7 +1,6 @@
 package aitta.server.eventual.replica.table;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.model.Invariant;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -32,16 +31,12 @@ public sealed interface Completeness {
    * ONLY_NEW_WRITES}, and null (no row) otherwise.
    */
   default byte @Nullable [] toRow() {
-    if (this instanceof CaughtUp caughtUp) {
-      return (caughtUp.directoryId() + '@' + caughtUp.epoch()).getBytes(StandardCharsets.UTF_8);
-    }
-    if (this == Partial.ONLY_NEW_WRITES) {
-      return new byte[0];
-    }
-    if (this == Partial.MAY_HAVE_OLD_DATA) {
-      return null;
-    }
-    throw Invariant.unexpectedType(Completeness.class, this);
+    return switch (this) {
+      case CaughtUp caughtUp ->
+          (caughtUp.directoryId() + '@' + caughtUp.epoch()).getBytes(StandardCharsets.UTF_8);
+      case Partial.ONLY_NEW_WRITES -> new byte[0];
+      case Partial.MAY_HAVE_OLD_DATA -> null;
+    };
   }
 
   /**
