@@ -175,6 +175,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
 
   private boolean hasNoClients() {
     return traffic.sessions().isEmpty()
+        && server.connections().used() == 0 // The port learns of a close after the session.
         && Stream.of(PubSubTopic.Kind.values()).allMatch(kind -> channels.of(0).count(kind) == 0);
   }
 
