@@ -78,12 +78,16 @@ class ShopExampleIT {
     check(Files.readString(EXAMPLE.resolve("pom.xml")));
   }
 
-  /** The BOM of Spring Boot 3.2 pins Jackson 2.15 and HttpClient 5.2. */
+  /**
+   * The BOM of Spring Boot 3.2 pins Jackson 2.15 and HttpClient 5.2. That release cannot package an
+   * application whose own classes are compiled for Java 25.
+   */
   @Test
   void clientWorksWithTheOlderLibrariesOfSpringBoot3() throws Exception {
     check(
         Files.readString(EXAMPLE.resolve("pom.xml"))
             .replaceFirst("<version>[^<]+", "<version>3.2.12")
+            .replace("<java.version>25", "<java.version>21")
             .replace("starter-webmvc", "starter-web"));
   }
 
