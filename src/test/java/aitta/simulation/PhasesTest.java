@@ -107,9 +107,8 @@ class PhasesTest extends SimulationTestBase {
   }
 
   @AfterEach
-  void stop() {
-    cluster.nodes().forEach(SimulatedNode::crash);
-    world.timeline().reset();
+  void stopCluster() {
+    stop(cluster);
     assertThat(cluster.audit().findings()).isEmpty();
   }
 
@@ -407,9 +406,5 @@ class PhasesTest extends SimulationTestBase {
             Duration.ofSeconds(2)),
         outcomes::add);
     return outcomes;
-  }
-
-  private static void run(long millis) {
-    world.timeline().runUntil(world.timeline().now() + millis * 1_000_000);
   }
 }

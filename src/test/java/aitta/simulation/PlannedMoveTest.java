@@ -33,9 +33,8 @@ class PlannedMoveTest extends SimulationTestBase {
   private int sent;
 
   @AfterEach
-  void stop() {
-    cluster.nodes().stream().filter(SimulatedNode::isUp).forEach(SimulatedNode::crash);
-    world.timeline().reset();
+  void stopCluster() {
+    stop(cluster);
   }
 
   @ParameterizedTest
@@ -133,9 +132,5 @@ class PlannedMoveTest extends SimulationTestBase {
       sent += 2;
     }
     run(20);
-  }
-
-  private static void run(long millis) {
-    world.timeline().runUntil(world.timeline().now() + millis * 1_000_000);
   }
 }

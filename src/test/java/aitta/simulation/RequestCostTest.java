@@ -8,9 +8,6 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.simulation.bug.BugHooks;
 import aitta.simulation.cluster.SimulatedCluster;
-import aitta.simulation.cluster.SimulatedNode;
-import aitta.simulation.fault.DecisionTrigger;
-import aitta.simulation.fault.SimulatedFaults;
 import aitta.simulation.runtime.Timeline;
 import aitta.simulation.scenario.Layout;
 import aitta.simulation.scenario.Plan;
@@ -104,10 +101,7 @@ class RequestCostTest extends SimulationTestBase {
    */
   private static Cost costOf(Request request, int owner) {
     Plan plan = new Plan(4, Set.of(), 3, 3, Layout.of(3), List.of(KEY), List.of());
-    SimulatedCluster cluster = new SimulatedCluster(world, plan, new BugHooks());
-    cluster.setTrigger(new DecisionTrigger(cluster, new SimulatedFaults(cluster), action -> {}));
-    cluster.network().disturb(0, 0, 0, 1);
-    cluster.nodes().forEach(SimulatedNode::start);
+    SimulatedCluster cluster = start(plan, new BugHooks());
     Timeline timeline = world.timeline();
     try {
       timeline.runUntil(10_000 * MILLI);
@@ -123,8 +117,7 @@ class RequestCostTest extends SimulationTestBase {
           costs.stream().mapToLong(Cost::messages).min().getAsLong(),
           costs.stream().mapToLong(Cost::wakeUps).min().getAsLong());
     } finally {
-      cluster.nodes().forEach(SimulatedNode::crash);
-      timeline.reset();
+      stop(cluster);
     }
   }
 

@@ -3,7 +3,12 @@ package aitta.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.simulation.bug.BugHooks;
+import aitta.simulation.cluster.SimulatedCluster;
+import aitta.simulation.cluster.SimulatedNode;
+import aitta.simulation.fault.DecisionTrigger;
+import aitta.simulation.fault.SimulatedFaults;
 import aitta.simulation.runtime.World;
+import aitta.simulation.scenario.Plan;
 import aitta.simulation.scenario.Schedule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,5 +40,27 @@ abstract class SimulationTestBase {
         .withFailMessage(
             () -> schedule + " " + Shrinker.shrink(world, BugHooks.NONE, result).describe())
         .isEmpty();
+  }
+
+  /**
+   * Starts the nodes of a plan on a faultless network, for a test that sends its own requests. The
+   * test must {@link #stop} the cluster.
+   */
+  static SimulatedCluster start(Plan plan, BugHooks hooks) {
+    SimulatedCluster cluster = new SimulatedCluster(world, plan, hooks);
+    cluster.setTrigger(new DecisionTrigger(cluster, new SimulatedFaults(cluster), action -> {}));
+    cluster.network().disturb(0, 0, 0, 1);
+    cluster.nodes().forEach(SimulatedNode::start);
+    return cluster;
+  }
+
+  /** Lets simulated time pass. */
+  static void run(long millis) {
+    world.timeline().runUntil(world.timeline().now() + millis * 1_000_000);
+  }
+
+  static void stop(SimulatedCluster cluster) {
+    cluster.nodes().forEach(SimulatedNode::crash);
+    world.timeline().reset();
   }
 }

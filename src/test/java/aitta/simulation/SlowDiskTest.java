@@ -16,8 +16,6 @@ import aitta.server.strong.table.RaftMessages;
 import aitta.simulation.bug.BugHooks;
 import aitta.simulation.cluster.SimulatedCluster;
 import aitta.simulation.cluster.SimulatedNode;
-import aitta.simulation.fault.DecisionTrigger;
-import aitta.simulation.fault.SimulatedFaults;
 import aitta.simulation.scenario.Layout;
 import aitta.simulation.scenario.Option;
 import aitta.simulation.scenario.Plan;
@@ -39,6 +37,7 @@ class SlowDiskTest extends SimulationTestBase {
   private static final int RANGE = EVENTUAL.range(SimulatedCluster.RANGES);
   private static final long FAULT_MILLIS = 12_000;
 
+  private SimulatedCluster cluster;
   private List<SimulatedNode> owners;
   private SimulatedNode first;
   private int voteRequests;
@@ -62,10 +61,7 @@ class SlowDiskTest extends SimulationTestBase {
             return (request, objects, n) -> new ObjectRequestExecutor(objects, n).run(request);
           }
         };
-    SimulatedCluster cluster = new SimulatedCluster(world, plan, hooks);
-    cluster.setTrigger(new DecisionTrigger(cluster, new SimulatedFaults(cluster), action -> {}));
-    cluster.network().disturb(0, 0, 0, 1);
-    cluster.nodes().forEach(SimulatedNode::start);
+    cluster = start(plan, hooks);
     run(3_000);
     owners = cluster.ownersOf(EVENTUAL);
     first = owners.get(0);
@@ -75,9 +71,8 @@ class SlowDiskTest extends SimulationTestBase {
   }
 
   @AfterEach
-  void stop() {
-    owners.forEach(SimulatedNode::crash);
-    world.timeline().reset();
+  void stopCluster() {
+    stop(cluster);
   }
 
   @ParameterizedTest
@@ -152,9 +147,5 @@ class SlowDiskTest extends SimulationTestBase {
             outcomes::add);
     run(50);
     return outcomes.stream().anyMatch(Outcome.WriteDone.class::isInstance);
-  }
-
-  private static void run(long millis) {
-    world.timeline().runUntil(world.timeline().now() + millis * 1_000_000);
   }
 }
