@@ -25,15 +25,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests Raft failover. After a leader fails, all remaining nodes must soon accept writes to all
- * objects again, and every acknowledged write must be applied exactly once, in a single order.
+ * Tests Raft failover. After a leader fails, all remaining nodes must accept writes to all objects
+ * again, and every acknowledged write must be applied exactly once, in a single order.
+ *
+ * <p>The real duration of a failover depends on the machine and on the tests that share it, so it
+ * is only printed. {@code FailoverTimeTest} limits the duration in simulated time.
  */
 @AcceptanceTest
 class FailoverIT {
   private static final int NODES = 4;
-
-  /** Extra time allowed because all nodes share one machine. */
-  private static final Duration SLACK = Duration.ofSeconds(1);
 
   private static final Map<Port, Integer> OBJECTS =
       Map.of(Port.REDIS, 4, Port.REDIS_CLUSTER, 160, Port.HTTP, 32);
@@ -52,25 +52,26 @@ class FailoverIT {
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true, config = FaultyCluster.PRODUCTION_LIMITS)
-  void writesResumeWithinTwoSecondsOfKillingTheLeader(Faults faults) {
-    expectFailoverWithin(faults, Duration.ofSeconds(2), TestNode::kill);
+  void writesResumeWithDefaultTimeoutsAfterTheLeaderIsKilled(Faults faults) {
+    failOver(faults, workload(faults), Duration.ofSeconds(2), TestNode::kill);
   }
 
   @Test
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true, config = FaultyCluster.PRODUCTION_LIMITS)
-  void writesResumeWithinFiveSecondsOfPausingTheLeader(Faults faults) {
-    expectFailoverWithin(faults, Duration.ofSeconds(5), TestNode::pause);
+  void writesResumeWithDefaultTimeoutsAfterTheLeaderIsPaused(Faults faults) {
+    failOver(faults, workload(faults), Duration.ofSeconds(5), TestNode::pause);
   }
 
   @Test
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true, config = FaultyCluster.PRODUCTION_LIMITS)
-  void writesResumeWithinFiveSecondsOfIsolatingTheLeader(Faults faults) {
-    expectFailoverWithin(
+  void writesResumeWithDefaultTimeoutsAfterTheLeaderIsIsolated(Faults faults) {
+    failOver(
         faults,
+        workload(faults),
         Duration.ofSeconds(5),
         node -> faults.network().cutOff(faults.cluster().nodes().indexOf(node)));
   }
@@ -86,18 +87,15 @@ class FailoverIT {
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true, config = FaultyCluster.PRODUCTION_LIMITS)
-  void queueWorkersResumeWithinTwoSecondsOfKillingTheLeader(Faults faults) {
-    assertThat(workWhileTheLeaderIsKilled(faults))
-        .isLessThan(Duration.ofSeconds(2).plus(SLACK).toMillis());
+  void queueWorkersResumeWithDefaultTimeoutsAfterTheLeaderIsKilled(Faults faults) {
+    workWhileTheLeaderIsKilled(faults);
   }
 
   /**
    * Kills the leader and checks that no job in a list or a consumer group is lost or delivered
    * twice.
-   *
-   * @return the longest time in ms for which the workers received no job
    */
-  private static long workWhileTheLeaderIsKilled(Faults faults) {
+  private static void workWhileTheLeaderIsKilled(Faults faults) {
     TestNode leader = leaderOfRedisDatabaseZero(faults.cluster());
     List<TestNode> others =
         faults.cluster().nodes().stream().filter(node -> node != leader).limit(2).toList();
@@ -117,14 +115,6 @@ class FailoverIT {
       group.finish(consuming);
     }
     System.out.println("workers had no job for " + work.longestMillis() + " ms");
-    return work.longestMillis();
-  }
-
-  private static void expectFailoverWithin(
-      Faults faults, Duration limit, Consumer<TestNode> fault) {
-    assertThat(failOver(faults, workload(faults), limit, fault))
-        .allSatisfy(
-            (access, millis) -> assertThat(millis).isLessThan(limit.plus(SLACK).toMillis()));
   }
 
   /** Creates a workload with clients on every node except the leader that will fail. */
@@ -138,9 +128,8 @@ class FailoverIT {
    * Injects a fault into the leader under load, and waits until all objects accept writes again.
    *
    * @param usual the expected failover time
-   * @return for each object, the time in ms for which it accepted no writes
    */
-  private static Map<Access, Long> failOver(
+  private static void failOver(
       Faults faults, OrderedUpdateWorkload work, Duration usual, Consumer<TestNode> fault) {
     TestNode leader = leaderOfRedisDatabaseZero(faults.cluster());
     try (Workers.Running<Integer> running = work.start()) {
@@ -151,10 +140,8 @@ class FailoverIT {
       work.awaitRecovery(running);
       work.finish(running);
     }
-    Map<Access, Long> pauses = work.recoveryMillis();
-    show(pauses, work.answered());
+    show(work.recoveryMillis(), work.answered());
     assertThat(work.violations()).isEmpty();
-    return pauses;
   }
 
   private static TestNode leaderOfRedisDatabaseZero(TestCluster cluster) {
