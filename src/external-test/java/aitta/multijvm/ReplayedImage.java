@@ -7,6 +7,7 @@ import aitta.api.text.Json;
 import aitta.cluster.ChildProcesses;
 import aitta.cluster.TestCluster;
 import aitta.testing.Packaged;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Builds the final stage of the Dockerfile and runs containers from it, without a container engine.
@@ -41,7 +41,7 @@ final class ReplayedImage {
   record Running(Process process, Path log) {
     /** Waits for the command to exit with code 0, and returns its output. */
     String succeed() throws IOException, InterruptedException {
-      boolean exited = process.waitFor(5, TimeUnit.MINUTES);
+      boolean exited = process.waitFor(TestLimits.BUILD);
       String output = Files.readString(log);
       assertThat(exited).as("the command has exited; its output:%n%s", output).isTrue();
       assertThat(process.exitValue()).as(output).isZero();

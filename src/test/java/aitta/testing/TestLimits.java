@@ -23,6 +23,9 @@ public final class TestLimits {
   /** How long a test waits for a node to start, while several JVMs may share part of one core. */
   public static final Duration NODE_START = Duration.ofMinutes(10);
 
+  /** How long a test waits for a command that builds Aitta or its class archive. */
+  public static final Duration BUILD = Duration.ofMinutes(25);
+
   /** The timeout of a request, which is the largest that the API allows. */
   public static final Duration REQUEST = Duration.ofSeconds(60);
 
