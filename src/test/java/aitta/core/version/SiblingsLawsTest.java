@@ -23,9 +23,18 @@ import org.junit.jupiter.api.Test;
 class SiblingsLawsTest {
   private static final long SEED = Long.getLong("aitta.seed", System.nanoTime());
   private static final int HISTORIES = Integer.getInteger("aitta.histories", 200);
+
+  /**
+   * The most histories that are added while a case is missing. The rarest case occurs in about one
+   * history of 40, so 200 histories alone would miss it in one run of 130.
+   */
+  private static final int EXTRA_HISTORIES = 2_000;
+
   private static final int STEPS = 150;
   private static final int TRIPLES = 200;
   private static final List<ReachableStates> histories = new ArrayList<>();
+  private static final Set<ReachableStates.Case> missing =
+      EnumSet.allOf(ReachableStates.Case.class);
 
   private interface Law {
     void check(Siblings x, Siblings y, Siblings z);
@@ -35,8 +44,9 @@ class SiblingsLawsTest {
   static void generate() {
     System.out.println("laws of siblings: -Daitta.seed=" + SEED);
     SplittableRandom random = new SplittableRandom(SEED);
-    for (int i = 0; i < HISTORIES; i++) {
+    while (histories.size() < HISTORIES + (missing.isEmpty() ? 0 : EXTRA_HISTORIES)) {
       histories.add(new ReachableStates(random.split(), STEPS));
+      missing.removeAll(histories.getLast().cases);
     }
   }
 
@@ -55,8 +65,6 @@ class SiblingsLawsTest {
 
   @Test
   void randomHistoryGeneratorProducesEveryRequiredScenario() {
-    Set<ReachableStates.Case> missing = EnumSet.allOf(ReachableStates.Case.class);
-    histories.forEach(history -> missing.removeAll(history.cases));
     assertThat(missing).as("-Daitta.seed=%d", SEED).isEmpty();
   }
 
