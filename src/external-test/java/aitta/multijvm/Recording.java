@@ -1,5 +1,7 @@
 package aitta.multijvm;
 
+import static org.awaitility.Awaitility.await;
+
 import aitta.api.text.Json;
 import aitta.cluster.ChildProcesses;
 import aitta.cluster.TestNode;
@@ -37,11 +39,13 @@ final class Recording {
   private Map<TestNode, Scrape> last;
 
   /**
-   * Starts with the present state of the nodes.
+   * Starts with the state of the nodes after one second. A node counts only the first failure of
+   * each second, so a failure just before the recording could otherwise hide one in it.
    *
    * @param scraper scrapes all targets; the value is null for one that is down
    */
   Recording(Supplier<Map<TestNode, Scrape>> scraper) {
+    await().pollDelay(Duration.ofSeconds(1)).until(() -> true);
     this.scraper = scraper;
     this.last = scraper.get();
     append(last, false);
