@@ -43,7 +43,8 @@ class QuotaIT {
     this.cluster = cluster;
     this.nodes = IntStream.range(0, 3).mapToObj(cluster::client).toList();
     this.http = nodes.get(0);
-    this.client = TestClients.builder().node(cluster.node(0).url()).build();
+    // The client stays with the node of http, because other nodes list a change slightly later.
+    this.client = TestClients.builder().node(cluster.node(0).url()).followRing(false).build();
   }
 
   @AfterEach
@@ -99,6 +100,14 @@ class QuotaIT {
     http.delete(eventual).expect(204);
     awaitEverywhere("\"reached\":false");
     http.put(eventual, "y").expect(204);
+  }
+
+  @Test
+  void anotherNodeRemovesAQuotaAsSoonAsItIsSet() {
+    String quota = "/v1/cluster/quotas/bucket=" + stem;
+    nodes.get(1).putJson(quota, "{\"limitBytes\":0}").expect(204);
+    http.delete(quota).expect(204);
+    nodes.get(2).delete(quota).expectProblem(404, "not-found");
   }
 
   @Test

@@ -48,7 +48,10 @@ public record BucketRegistry(
         .thenApply(texts -> BucketProperties.of(bucket, BucketProperties.of(texts)));
   }
 
-  /** Sets a quota, or removes it if the limit is empty. The stage ends as in {@link #change}. */
+  /**
+   * Sets a quota, or removes it if the limit is empty. The stage ends as in {@link #change}, or
+   * fails with {@link NoSuchQuotaException} if there is nothing to remove.
+   */
   public CompletionStage<?> changeQuota(BucketScope scope, OptionalLong limitBytes) {
     String limit = limitBytes.isEmpty() ? "" : Long.toString(limitBytes.getAsLong());
     return store(scope.toString(), Map.of(BucketSnapshot.LIMIT, limit));

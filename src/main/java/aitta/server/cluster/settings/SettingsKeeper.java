@@ -282,7 +282,11 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     boolean removesOnly = message.changes().values().stream().allMatch(String::isEmpty);
     if (removesOnly && table.values(scope).isEmpty()) {
       // There is nothing to remove, so avoid storing a tombstone.
-      message.replyTo().tell(StatusReply.success(Map.of()));
+      StatusReply<Map<String, String>> reply =
+          SettingsTable.isQuota(scope)
+              ? StatusReply.error(new NoSuchQuotaException(scope))
+              : StatusReply.success(Map.of());
+      message.replyTo().tell(reply);
       return;
     }
     // A timestamp that this node drew from a wrong clock must not spread to other scopes.

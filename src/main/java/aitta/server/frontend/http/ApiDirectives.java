@@ -2,6 +2,7 @@ package aitta.server.frontend.http;
 
 import aitta.api.ProblemType;
 import aitta.server.cluster.settings.BucketNotEmptyException;
+import aitta.server.cluster.settings.NoSuchQuotaException;
 import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
@@ -254,6 +255,9 @@ abstract class ApiDirectives extends AllDirectives {
     }
     if (cause instanceof QuotaReachedException) {
       return Problems.response(ProblemType.QUOTA_EXCEEDED, String.valueOf(cause.getMessage()));
+    }
+    if (cause instanceof NoSuchQuotaException) {
+      return Problems.response(ProblemType.NOT_FOUND, String.valueOf(cause.getMessage()));
     }
     if (cause instanceof BucketNotEmptyException) {
       return Problems.response(ProblemType.BUCKET_NOT_EMPTY, String.valueOf(cause.getMessage()));

@@ -23,6 +23,7 @@ import aitta.server.backup.full.BackupCoordinator;
 import aitta.server.backup.restore.RestoreBatch;
 import aitta.server.backup.restore.RestoreIntake;
 import aitta.server.cluster.request.NodeReply;
+import aitta.server.cluster.settings.NoSuchQuotaException;
 import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.server.support.security.Principal;
 import java.util.Map;
@@ -173,7 +174,8 @@ public interface Administration {
 
   /**
    * Durably sets a quota on all nodes, or removes it if the limit is empty. The stage may fail with
-   * {@link TooManySettingsException}, which is reported to the client.
+   * {@link TooManySettingsException} or {@link NoSuchQuotaException}, which are reported to the
+   * client.
    */
   CompletionStage<QuotaOutcome> changeQuota(BucketScope scope, OptionalLong limitBytes);
 

@@ -332,9 +332,7 @@ public final class ClusterAdministration implements Administration {
 
   @Override
   public CompletionStage<QuotaOutcome> changeQuota(BucketScope scope, OptionalLong limitBytes) {
-    if (limitBytes.isEmpty() && !node.buckets().snapshot().quotas().containsKey(scope)) {
-      return CompletableFuture.completedFuture(QuotaOutcome.NOT_FOUND);
-    } else if (!node.view().get().level().includes(FeatureLevel.FIFTH)) {
+    if (limitBytes.isPresent() && !node.view().get().level().includes(FeatureLevel.FIFTH)) {
       return CompletableFuture.completedFuture(QuotaOutcome.NEEDS_UPGRADE);
     }
     return node.buckets().changeQuota(scope, limitBytes).thenApply(done -> QuotaOutcome.CHANGED);

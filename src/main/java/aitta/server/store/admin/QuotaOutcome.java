@@ -3,8 +3,6 @@ package aitta.server.store.admin;
 /** The outcome of setting or removing a quota. */
 public enum QuotaOutcome {
   CHANGED,
-  /** The quota to remove does not exist. */
-  NOT_FOUND,
   /** The cluster may still contain nodes that do not enforce quotas. */
   NEEDS_UPGRADE
 }

@@ -49,15 +49,12 @@ public record QuotaHandlers(Administration admin, BodyReader bodies, StoreCall s
 
   private CompletionStage<HttpResponse> change(BucketScope scope, OptionalLong limitBytes) {
     return storeCall.run(
-        TIMEOUT, () -> admin.changeQuota(scope, limitBytes), outcome -> response(scope, outcome));
+        TIMEOUT, () -> admin.changeQuota(scope, limitBytes), QuotaHandlers::response);
   }
 
-  private static HttpResponse response(BucketScope scope, QuotaOutcome outcome) {
+  private static HttpResponse response(QuotaOutcome outcome) {
     return switch (outcome) {
       case CHANGED -> Responses.empty(204);
-      case NOT_FOUND ->
-          Problems.response(
-              ProblemType.NOT_FOUND, "there is no quota " + scope + "; `aitta quota` lists them");
       case NEEDS_UPGRADE ->
           Problems.response(
               ProblemType.MEMBERSHIP_CONFLICT,
