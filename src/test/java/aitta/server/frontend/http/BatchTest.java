@@ -147,6 +147,8 @@ class BatchTest {
   @Test
   void operationsOnAStronglyConsistentBucketAreSubmittedSortedByPartition() throws Exception {
     http.backend.makeStrong("b");
+    // Concurrent operations can overtake each other after they have waited for admission.
+    http.backend.bulkConcurrency = 1;
     batch(IntStream.range(0, 100).mapToObj(i -> put("k" + i, "")).toArray(String[]::new));
     assertThat(
             http.backend.requests.stream()
