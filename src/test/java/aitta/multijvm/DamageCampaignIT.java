@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -439,14 +440,23 @@ class DamageCampaignIT {
 
   private static void awaitReadable(TestNode node, List<Item> wanted) {
     List<Item> left = new ArrayList<>(wanted);
-    poll(
-        "all keys to be readable on " + node,
-        () -> {
-          while (!left.isEmpty() && isReadable(node, left.get(0))) {
-            left.remove(0);
-          }
-          return left.isEmpty();
-        });
+    try {
+      poll(
+          "all keys to be readable on " + node,
+          () -> {
+            while (!left.isEmpty() && isReadable(node, left.get(0))) {
+              left.remove(0);
+            }
+            return left.isEmpty();
+          });
+    } catch (ConditionTimeoutException e) {
+      String read = left.get(0).path() + "?" + Faults.SHORT_TIMEOUT;
+      String state =
+          Stream.of(read, read + "&explain=true", "/v1/cluster", "/v1/cluster/scrub")
+              .map(path -> path + ": " + node.client().get(path).text())
+              .collect(Collectors.joining("\n"));
+      throw new AssertionError("A key stays unreadable on " + node + ".\n" + state, e);
+    }
   }
 
   private static boolean isReadable(TestNode node, Item item) {
