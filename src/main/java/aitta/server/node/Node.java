@@ -53,14 +53,14 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The guardian actor of a node's actor system, in production and in the simulation. It starts
  * cluster membership and the front ends immediately, so that the node can report why it is not
- * ready. It starts the data plane once the node has a ring and the settings.
+ * ready. It starts the data plane once the node has a ring and the settings. The node is ready when
+ * both have started, so a ready node listens on all of its ports.
  */
 public final class Node extends AbstractBehavior<Node.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -77,7 +77,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
 
   private record ReadinessChanged(Readiness readiness) implements Command {}
 
-  private enum DataPlaneStarted implements Command {
+  private enum PartsStarted implements Command {
     INSTANCE
   }
 
@@ -101,9 +101,10 @@ public final class Node extends AbstractBehavior<Node.Command> {
   private final ActorSystem<?> system;
   private final Wiring wiring;
   private final NodeContext node;
+  private final CompletionStage<Done> frontEndsStarted;
   private volatile Readiness readiness = Readiness.not("starting");
   private boolean dataPlaneStarted;
-  private boolean dataPlaneServes;
+  private boolean partsServe;
   private boolean stopping;
 
   /**
@@ -203,7 +204,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
             keeper);
     wiring.dataPlane().prepare(context, node);
     wiring.made().accept(node);
-    start(wiring.front(), "front end", null);
+    frontEndsStarted = start(wiring.front(), "front end");
   }
 
   private static List<OutsiderReplicator.Item<?>> replicatedItems() {
@@ -228,21 +229,19 @@ public final class Node extends AbstractBehavior<Node.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(ReadinessChanged.class, this::onReadinessChanged)
-        .onMessageEquals(DataPlaneStarted.INSTANCE, this::onDataPlaneStarted)
+        .onMessageEquals(PartsStarted.INSTANCE, this::onPartsStarted)
         .onMessage(PartFailed.class, this::onPartFailed)
         .onMessage(Stop.class, this::onStop)
         .onSignal(Terminated.class, this::onChildTerminated)
         .build();
   }
 
-  private void start(Part part, String name, @Nullable Command started) {
+  private CompletionStage<Done> start(Part part, String name) {
     CompletionStage<Done> stage = Stages.start(() -> part.start(getContext(), node));
     ActorRef<Command> self = getContext().getSelf();
-    stage.whenComplete((done, failure) -> {
+    return stage.whenComplete((done, failure) -> {
       if (failure != null) {
         self.tell(new PartFailed(name, failure));
-      } else if (started != null) {
-        self.tell(started);
       }
     });
   }
@@ -256,15 +255,17 @@ public final class Node extends AbstractBehavior<Node.Command> {
     } else if (!dataPlaneStarted) {
       dataPlaneStarted = true;
       become(Readiness.not("opening the data"));
-      start(wiring.dataPlane(), "data plane", DataPlaneStarted.INSTANCE);
-    } else if (dataPlaneServes) {
+      ActorRef<Command> self = getContext().getSelf();
+      start(wiring.dataPlane(), "data plane")
+          .runAfterBoth(frontEndsStarted, () -> self.tell(PartsStarted.INSTANCE));
+    } else if (partsServe) {
       become(Readiness.READY);
     }
     return this;
   }
 
-  private Behavior<Command> onDataPlaneStarted() {
-    dataPlaneServes = true;
+  private Behavior<Command> onPartsStarted() {
+    partsServe = true;
     if (!stopping) {
       become(Readiness.READY);
     }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.cluster.FreeTestPorts;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
@@ -27,6 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +118,54 @@ class NodeLoopTest {
   }
 
   @Test
+  void nodeIsNotReadyUntilItsFrontEndsHaveBoundTheirPorts() throws IOException {
+    Settings settings =
+        Settings.load(
+            Optional.empty(),
+            Map.of("AITTA_DATA_DIR", home.toString(), "AITTA_PORT", "" + FreeTestPorts.free()));
+    HeldPart front = new HeldPart();
+    HeldPart dataPlane = new HeldPart();
+    Parts parts = new Parts((s, d) -> front, (s, d) -> dataPlane, Optional.empty());
+    try (DataDirectory directory =
+        DataDirectory.open(home, settings.node().id(), settings.cluster().name())) {
+      NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.DEFAULT);
+      new Thread(loop::run).start();
+      try {
+        await().until(dataPlane.called::isDone);
+        dataPlane.started.complete(Done.getInstance());
+        await().during(Duration.ofMillis(500)).until(() -> !loop.isReady());
+
+        front.started.complete(Done.getInstance());
+
+        await().until(loop::isReady);
+      } finally {
+        loop.stop("end of test");
+        loop.awaitEnd(TestLimits.WAIT);
+      }
+    }
+  }
+
+  /** A part whose start the test completes. */
+  private static final class HeldPart implements Part {
+    final CompletableFuture<Done> called = new CompletableFuture<>();
+    final CompletableFuture<Done> started = new CompletableFuture<>();
+
+    @Override
+    public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
+      called.complete(Done.getInstance());
+      return started;
+    }
+
+    @Override
+    public CompletionStage<Done> stop() {
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
   @Tag("extended")
   void closedFrontEndsReleaseTheirPortsWhileTheActorSystemStillRuns() throws IOException {
     List<Integer> ports = InProcessCluster.freePorts(3);
@@ -140,8 +193,7 @@ class NodeLoopTest {
       NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.DEFAULT);
       new Thread(loop::run).start();
       try {
-        await()
-            .until(() -> loop.context().filter(node -> node.readiness().get().ready()).isPresent());
+        await().until(loop::isReady);
         assertThat(clientPorts).allMatch(NodeLoopTest::isListening);
 
         front.close();
