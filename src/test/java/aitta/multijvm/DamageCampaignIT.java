@@ -359,13 +359,20 @@ class DamageCampaignIT {
     }
   }
 
+  /**
+   * Damages every copy of a value, but only the first one in an SST file. A second one there is in
+   * the Raft log, which follows the objects and starts at a different entry on each node. Its first
+   * block also holds the last objects, so all nodes could lose the same rows.
+   */
   private void damageValue(TestNode node, String kind, FileDamage damage, Item item)
       throws IOException {
     for (Path file : files(node, kind)) {
       String content = Files.readString(file, ISO_8859_1);
-      for (int at = item.offsetIn(content, 0); at >= 0; at = item.offsetIn(content, at + 1)) {
+      int at = item.offsetIn(content, 0);
+      while (at >= 0) {
         damage.apply(file, at);
         victims.add(item);
+        at = kind.equals(SST) ? -1 : item.offsetIn(content, at + 1);
       }
     }
     // A checkpoint can remove a value from the journal at any time.
