@@ -81,7 +81,8 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
 
   /**
    * Merges the settings that a starting node has fetched from its peers. The node's settings are
-   * trusted afterwards, and only then does it gossip them.
+   * trusted afterwards, and only then does it gossip them. An outdated value that was gossiped
+   * earlier could still be on its way when the peers discard its tombstone.
    *
    * @param replacesOld whether untrusted settings give way to those of a trusted member, so that a
    *     value whose tombstone was discarded does not return
@@ -162,10 +163,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     this.table = setup.file().table();
     this.replicator = new ReplicatorClient<>(context, setup.replicator(), SettingsTable.EMPTY);
     table.scopes().forEach(this::adopt);
-    for (int part = 0; part < SettingsTable.PARTS; part++) {
-      replicator.subscribe(new PartKey(part), Changed::new);
-      restore(part);
-    }
+    keys().forEach(key -> replicator.subscribe(key, Changed::new));
   }
 
   /** Returns the keys under which the settings are replicated, in the order of the partitions. */
