@@ -4,7 +4,10 @@ import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.OutsiderReplicator;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.NodeStatus;
+import aitta.server.cluster.membership.view.ObservedMember;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Planted bugs in how nodes create and join their cluster, or a removed node return. */
 final class BootstrapBugs {
@@ -58,6 +61,19 @@ final class BootstrapBugs {
   }
 
   static BugHooks membershipConcealed() {
+    return misreporting(
+        from -> false, from -> from.node().value().equals("n1") ? from.members() : List.of());
+  }
+
+  static BugHooks otherMembersConcealed() {
+    return misreporting(
+        NodeStatus::joined,
+        from -> from.members().stream().filter(member -> member.uid() == from.uid()).toList());
+  }
+
+  /** Replaces what the responses to probes say about Pekko Cluster. */
+  private static BugHooks misreporting(
+      Predicate<NodeStatus> joined, Function<NodeStatus, List<ObservedMember>> members) {
     return new BugHooks() {
       @Override
       public Object membershipMessage(Object message) {
@@ -65,24 +81,24 @@ final class BootstrapBugs {
           return message;
         }
         NodeStatus from = response.from();
-        NodeStatus unjoined =
+        NodeStatus reported =
             new NodeStatus(
                 from.compat(),
                 from.roles(),
                 from.at(),
                 from.uid(),
-                false,
+                joined.test(from),
                 from.ring(),
                 from.ringMembers(),
                 from.removed(),
                 from.claims(),
-                from.node().value().equals("n1") ? from.members() : List.of(),
+                members.apply(from),
                 from.level(),
                 from.serving(),
                 from.outsiders(),
                 from.peers());
         return new Membership.StatusResponse(
-            response.nonce(), unjoined, response.version(), response.digests());
+            response.nonce(), reported, response.version(), response.digests());
       }
     };
   }

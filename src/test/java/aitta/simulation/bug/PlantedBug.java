@@ -441,6 +441,8 @@ public enum PlantedBug implements Supplier<BugHooks> {
   /** Only the node with the lowest id reports that it is in a Pekko cluster. */
   MEMBERSHIP_CONCEALED(
       BootstrapBugs::membershipConcealed, Check.ONE_PEKKO_CLUSTER, "restarts:3574"),
+  /** A node joins without hearing from the members that may have admitted its earlier system. */
+  OTHER_MEMBERS_CONCEALED(BootstrapBugs::otherMembersConcealed, Check.ALL_UP, "first-start:171127"),
   /** A node reports an unchanged status after it has formed the Pekko cluster. */
   STATUS_NEVER_RENEWED(BootstrapBugs::statusNeverRenewed, Check.ALL_UP, "restarts:1"),
   /** Nodes whose digests differ do not exchange their states. */

@@ -62,7 +62,10 @@ public record JoinPlan(NodeStatus own, List<NodeStatus> peers) {
         && member.status().blocksConvergence();
   }
 
-  /** Returns a member of the largest Pekko cluster that responds. */
+  /**
+   * Returns a member of the largest Pekko cluster that responds, once it is safe to join through
+   * that member.
+   */
   public Optional<NodeStatus> admitter() {
     return peers.stream()
         .filter(peer -> own.sharesRingWith(peer) && peer.isMemberOf(peer))
@@ -70,7 +73,27 @@ public record JoinPlan(NodeStatus own, List<NodeStatus> peers) {
             Comparator.comparingLong(this::clusterSize)
                 .thenComparing(NodeStatus::joined)
                 .thenComparing(peer -> peer.members().stream().noneMatch(this::blocksAdmission))
-                .thenComparing(NodeStatus::node, Comparator.reverseOrder()));
+                .thenComparing(NodeStatus::node, Comparator.reverseOrder()))
+        .filter(this::knowsEarlierSystems);
+  }
+
+  /**
+   * Returns whether a member would know of an earlier actor system at this node's address. Pekko
+   * checks only the admitter's list for one, so two members could each admit a system. The dead one
+   * would then block the cluster for good, because Pekko downs members by address.
+   */
+  private boolean knowsEarlierSystems(NodeStatus admitter) {
+    return admitter.members().stream().anyMatch(member -> member.at().equals(own.at()))
+        || admitter.members().stream()
+            .allMatch(member -> member.status().isOver() || hasNoNews(member, admitter));
+  }
+
+  /** Returns whether a member has died, or reports only systems that the admitter lists too. */
+  private boolean hasNoNews(ObservedMember member, NodeStatus admitter) {
+    return peers.stream()
+        .filter(peer -> peer.at().equals(member.at()))
+        .anyMatch(peer ->
+            peer.uid() != member.uid() || peer.members().stream().allMatch(admitter::lists));
   }
 
   /** Counts the peers that list this member. A stranded node's own list would be misleading. */

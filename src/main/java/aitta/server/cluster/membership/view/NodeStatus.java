@@ -112,6 +112,11 @@ public record NodeStatus(
     return other.members.stream().anyMatch(member -> member.isSameSystem(at, uid));
   }
 
+  /** Returns whether this node sees an actor system as a member of its cluster, in any stage. */
+  public boolean lists(ObservedMember system) {
+    return members.stream().anyMatch(member -> member.isSameSystem(system.at(), system.uid()));
+  }
+
   /**
    * Returns whether the node has finished starting. Release 1.x reports only that it has joined.
    */

@@ -70,6 +70,34 @@ class JoinPlanTest {
   }
 
   @Test
+  void nodeWaitsWhileAnotherMemberMayHaveAdmittedItsEarlierSystem() {
+    StatusBuilder admitter = node(1).joined(up(1), up(2));
+    assertThat(plan(node(3), admitter).admitter()).as("n2 is silent").isEmpty();
+    assertThat(plan(node(3), admitter, node(2).joined(up(1), up(2), gone(3))).admitter())
+        .as("only n2 knows the earlier system")
+        .isEmpty();
+    assertThat(plan(node(3), admitter, node(2).joined(up(1), up(2), up(4))).admitter())
+        .as("only n2 knows n4, which is silent")
+        .isEmpty();
+    assertThat(plan(node(3), admitter, node(2).joined(up(1), up(2))).admitter()).isPresent();
+  }
+
+  @Test
+  void nodeDoesNotWaitForMembersThatCannotHaveNews() {
+    ObservedMember downed =
+        new ObservedMember(roles(2, 0, ""), at(2), 99, MemberStage.DOWN, 0, false);
+    ObservedMember restarted =
+        new ObservedMember(roles(2, 0, ""), at(2), 99, MemberStage.UP, 0, false);
+    assertThat(plan(node(3), node(1).joined(up(1), downed)).admitter()).isPresent();
+    assertThat(plan(node(3), node(1).joined(up(1), restarted), node(2)).admitter()).isPresent();
+  }
+
+  @Test
+  void memberThatKnowsTheEarlierSystemIsAskedAtOnceSoThatItDownsThatSystem() {
+    assertThat(plan(node(3), node(1).joined(up(1), gone(2), gone(3))).admitter()).isPresent();
+  }
+
+  @Test
   void idIsHeldOnlyByAReachableProcessAtAnotherAddress() {
     MemberRoles other = onDirectory(current(4, 7), "other");
     ObservedMember holder = ObservedMember.outsider(other, at(8), 8);
