@@ -81,8 +81,8 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
 
   /**
    * Merges the settings that a starting node has fetched from its peers. The node's settings are
-   * trusted afterwards, and only then does it gossip them. An outdated value that was gossiped
-   * earlier could still be on its way when the peers discard its tombstone.
+   * trusted afterwards, and only then does it gossip them, so that it spreads no value that its
+   * peers have removed.
    *
    * @param replacesOld whether untrusted settings give way to those of a trusted member, so that a
    *     value whose tombstone was discarded does not return
@@ -236,7 +236,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     } else {
       SettingsTable own =
           message.replacesOld() ? stored.withoutDiscardedBy(message.received()) : stored;
-      replace(own.mergeData(message.received()).mergeData(early));
+      replace(own.mergeData(message.received()).learn(early));
     }
     if (unsaved) {
       onSave();
@@ -287,10 +287,11 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
       message.replyTo().tell(reply);
       return;
     }
-    // A timestamp that this node drew from a wrong clock must not spread to other scopes.
+    // A timestamp that this node drew from a wrong clock must not spread to other scopes. But a
+    // change from before the horizon would pass for a value that was removed long ago.
     long last =
         HybridTime.observe(
-            table.timestamp(scope),
+            Math.max(table.timestamp(scope), table.horizon(SettingsTable.partOf(scope))),
             lastTimestamp,
             setup.clock().millis(),
             setup.maxSkew().toMillis());
@@ -371,7 +372,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
       return;
     }
     SettingsTable before = table;
-    table = before.mergeData(received);
+    table = before.learn(received);
     for (String scope : received.scopes()) {
       if (!table.isSame(before, scope)) {
         adopt(scope);

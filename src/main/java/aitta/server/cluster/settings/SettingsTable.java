@@ -5,6 +5,7 @@ import aitta.server.support.serialization.Cbor;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -27,7 +28,8 @@ import org.apache.pekko.cluster.ddata.ReplicatedDataSerialization;
  * <p>A removed value remains as a tombstone (an empty string), because a returning node could
  * otherwise resurrect the old value. A scope that holds only tombstones is discarded once there are
  * {@link #MAX_EMPTIED} newer scopes of that kind, and only if it is <em>confirmed</em>, which means
- * that every member has stored it.
+ * that every member has stored it. The confirmation then takes the tombstone's place: see {@link
+ * #learn}.
  */
 public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     implements ReplicatedDataSerialization {
@@ -71,6 +73,10 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
       int order = Long.compare(timestamp, other.timestamp);
       return (order != 0 ? order : text.compareTo(other.text)) >= 0 ? this : other;
     }
+  }
+
+  private interface EntryPredicate {
+    boolean test(String scope, String name, Entry entry);
   }
 
   private record Content(SortedMap<String, SortedMap<String, Entry>> scopes) {}
@@ -131,15 +137,21 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   }
 
   /**
-   * Returns the timestamp of the oldest unconfirmed scope in which two tables differ, or {@link
-   * Long#MAX_VALUE} if there is none. The timestamp is that of the scope once they are merged.
+   * Returns the timestamp of the oldest unconfirmed change that one of two tables lacks, or {@link
+   * Long#MAX_VALUE} if there is none.
    */
   public long firstDifference(SettingsTable other) {
-    SettingsTable both = joined(other);
     long[] confirmed = confirmedBefore();
-    return both.scopes.keySet().stream()
-        .filter(scope -> !isSame(other, scope) && both.timestamp(scope) >= confirmed[partOf(scope)])
-        .mapToLong(both::timestamp)
+    return joined(other)
+        .without((scope, name, entry) ->
+            entry.timestamp() < confirmed[partOf(scope)]
+                || entry.equals(entries(scope).get(name))
+                    && entry.equals(other.entries(scope).get(name)))
+        .scopes
+        .values()
+        .stream()
+        .flatMap(entries -> entries.values().stream())
+        .mapToLong(Entry::timestamp)
         .min()
         .orElse(Long.MAX_VALUE);
   }
@@ -232,19 +244,39 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   }
 
   /**
+   * Merges received settings into this table, which must be a node's complete one. Every member has
+   * stored the confirmed changes, so a value of that age that this table lacks was removed, and its
+   * tombstone was discarded. Such a value is ignored, however long it was under way.
+   *
+   * <p>{@link #mergeData} cannot apply this rule, because it also merges excerpts of tables.
+   */
+  SettingsTable learn(SettingsTable received) {
+    long[] confirmed = confirmedBefore();
+    Map<Integer, Long> horizons = new HashMap<>();
+    return mergeData(
+        received.without((scope, name, entry) ->
+            !entry.text().isEmpty()
+                && !entries(scope).containsKey(name)
+                && entry.timestamp() < confirmed[partOf(scope)]
+                && entry.timestamp() < horizons.computeIfAbsent(partOf(scope), this::horizon)));
+  }
+
+  /**
    * Returns this table without the entries whose tombstones {@code current} may have discarded.
    * Those are the entries that it lacks, and that are older than {@link #MAX_EMPTIED} scopes of
    * their partition. Any other entry that it lacks is a change that has yet to spread.
    */
   SettingsTable withoutDiscardedBy(SettingsTable current) {
     long[] horizons = IntStream.range(0, PARTS).mapToLong(current::horizon).toArray();
+    return without((scope, name, entry) ->
+        entry.timestamp() < horizons[partOf(scope)] && !current.entries(scope).containsKey(name));
+  }
+
+  private SettingsTable without(EntryPredicate isDropped) {
     SortedMap<String, SortedMap<String, Entry>> kept = new TreeMap<>();
     scopes.forEach((scope, entries) -> {
       SortedMap<String, Entry> rest = new TreeMap<>(entries);
-      rest.entrySet()
-          .removeIf(one ->
-              one.getValue().timestamp() < horizons[partOf(scope)]
-                  && !current.entries(scope).containsKey(one.getKey()));
+      rest.entrySet().removeIf(one -> isDropped.test(scope, one.getKey(), one.getValue()));
       if (!rest.isEmpty()) {
         kept.put(scope, rest);
       }
@@ -253,7 +285,7 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   }
 
   /** Returns a timestamp that no discarded tombstone of a partition exceeds. */
-  private long horizon(int part) {
+  long horizon(int part) {
     return part(part).scopes().stream()
         .map(this::timestamp)
         .sorted(Comparator.reverseOrder())

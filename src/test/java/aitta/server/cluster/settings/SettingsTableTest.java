@@ -63,6 +63,27 @@ class SettingsTableTest {
   }
 
   @Test
+  void newerChangeOfAScopeDoesNotHideAnOlderOneThatAMemberLacks() {
+    SettingsTable other = SettingsTable.EMPTY.with(CARTS, Map.of("w", "all"), 20);
+    assertThat(one.mergeData(other).firstDifference(other)).isEqualTo(5);
+    assertThat(other.firstDifference(one)).isEqualTo(5);
+  }
+
+  @Test
+  void delayedValueIsIgnoredOnlyIfItsTombstoneCanHaveBeenDiscarded() {
+    List<String> names = BucketSamples.inOnePartition(SettingsTable.MAX_EMPTIED + 2);
+    String bucket = names.getFirst();
+    SettingsTable unconfirmed = BucketSamples.resets(names.subList(1, names.size()), 10);
+    SettingsTable confirmed = unconfirmed.mergeData(unconfirmed.confirmation(Long.MAX_VALUE));
+    SettingsTable old = SettingsTable.EMPTY.with(bucket, Map.of("ttl", "1m"), 5);
+
+    assertThat(confirmed.learn(old)).isEqualTo(confirmed);
+    assertThat(confirmed.learn(old.with(bucket, Map.of("r", "one"), 11)).values(bucket))
+        .isEqualTo(Map.of("r", "one"));
+    assertThat(unconfirmed.learn(old).values(bucket)).isEqualTo(Map.of("ttl", "1m"));
+  }
+
+  @Test
   void copyKeepsOnlyTheEntriesWhoseTombstonesCannotHaveBeenDiscarded() {
     List<String> names = BucketSamples.inOnePartition(SettingsTable.MAX_EMPTIED + 2);
     SettingsTable current = BucketSamples.resets(names.subList(2, names.size()), 10);
