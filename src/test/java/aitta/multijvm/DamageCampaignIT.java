@@ -187,6 +187,7 @@ class DamageCampaignIT {
             damage.apply(newest(cluster.node(damage.ordinal()), HEADS).get(0), 21);
           }
         });
+    round("the Raft log in an SST file of one node", () -> damageRaftLog(cluster.node(1)));
   }
 
   /** No client reads the damaged values, so the transfers to the new node find them. */
@@ -379,6 +380,22 @@ class DamageCampaignIT {
     assertThat(victims.contains(item) || kind.equals(SEGMENT))
         .as("%s is in a %s file of %s", item.key(), kind, node)
         .isTrue();
+  }
+
+  /** Damages the second copy of each new strong value that has two in the newest SST file. */
+  private void damageRaftLog(TestNode node) throws IOException {
+    List<Item> recent = write(true, 18, 3000);
+    stop(List.of(node));
+    Path file = newest(node, SST).getFirst();
+    String content = Files.readString(file, ISO_8859_1);
+    for (Item item : recent) {
+      int inLog = item.offsetIn(content, item.offsetIn(content, 0) + 1);
+      if (inLog >= 0) {
+        FLIPPED_BIT.apply(file, inLog);
+        victims.add(item);
+      }
+    }
+    assertThat(victims).as("values in the Raft log of %s", file).isNotEmpty();
   }
 
   /** Truncates the file that has the fewest values in common with those that other nodes lost. */
