@@ -60,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * The guardian actor of a node's actor system, in production and in the simulation. It starts
  * cluster membership and the front ends immediately, so that the node can report why it is not
  * ready. It starts the data plane once the node has a ring and the settings. The node is ready when
- * both have started, so a ready node listens on all of its ports.
+ * the front ends and the data plane have started, so a ready node listens on all of its ports.
  */
 public final class Node extends AbstractBehavior<Node.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
