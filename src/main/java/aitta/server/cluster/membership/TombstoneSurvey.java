@@ -93,8 +93,8 @@ final class TombstoneSurvey {
         || !current.awaited.remove(copy.at())) {
       return Optional.empty();
     }
-    long difference = current.own.firstDifference(SettingsTable.of(copy.value()));
-    current.agreedBefore = Math.min(current.agreedBefore, difference);
+    long agreed = current.own.agreedBefore(SettingsTable.of(copy.value()));
+    current.agreedBefore = Math.min(current.agreedBefore, agreed);
     if (!current.awaited.isEmpty()) {
       return Optional.empty();
     }

@@ -287,11 +287,10 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
       message.replyTo().tell(reply);
       return;
     }
-    // A timestamp that this node drew from a wrong clock must not spread to other scopes. But a
-    // change from before the horizon would pass for a value that was removed long ago.
+    // A timestamp that this node drew from a wrong clock must not spread through lastTimestamp.
     long last =
         HybridTime.observe(
-            Math.max(table.timestamp(scope), table.horizon(SettingsTable.partOf(scope))),
+            table.precedingChange(scope),
             lastTimestamp,
             setup.clock().millis(),
             setup.maxSkew().toMillis());

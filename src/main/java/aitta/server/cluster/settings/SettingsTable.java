@@ -137,10 +137,30 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   }
 
   /**
+   * Returns the timestamp before which a member stores the same changes of this partition, and will
+   * make no new ones. The latter holds only if its copy is crowded; see {@link #precedingChange}.
+   */
+  public long agreedBefore(SettingsTable stored) {
+    return stored.crowdedPart().isPresent() ? firstDifference(stored) : 0;
+  }
+
+  /**
+   * Returns the timestamp that the next change of a scope must exceed, whatever the clocks say. In
+   * a crowded partition, that is the newest one, so that no change is older than a confirmation.
+   * Elsewhere it is the scope's own, so that the timestamp of a wrong clock does not spread.
+   */
+  long precedingChange(String scope) {
+    SettingsTable part = part(partOf(scope));
+    return part.crowdedPart().isPresent()
+        ? part.scopes().stream().mapToLong(this::timestamp).max().orElseThrow()
+        : timestamp(scope);
+  }
+
+  /**
    * Returns the timestamp of the oldest unconfirmed change that one of two tables lacks, or {@link
    * Long#MAX_VALUE} if there is none.
    */
-  public long firstDifference(SettingsTable other) {
+  long firstDifference(SettingsTable other) {
     long[] confirmed = confirmedBefore();
     return joined(other)
         .without((scope, name, entry) ->
@@ -285,7 +305,7 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   }
 
   /** Returns a timestamp that no discarded tombstone of a partition exceeds. */
-  long horizon(int part) {
+  private long horizon(int part) {
     return part(part).scopes().stream()
         .map(this::timestamp)
         .sorted(Comparator.reverseOrder())

@@ -77,10 +77,14 @@ class SettingsKeeperTest {
   void changeOnANodeWithASlowClockDoesNotPassForARemovedValue() throws IOException {
     SettingsTable resets = BucketSamples.resets(NAMES, HybridTime.next(0, 3_600_000));
     SettingsTable confirmed = resets.mergeData(resets.confirmation(Long.MAX_VALUE));
-    start(confirmed, InstantSource.fixed(Instant.EPOCH))
+    start(resets, InstantSource.fixed(Instant.EPOCH))
         .tell(new SettingsKeeper.Change(OLDEST, Map.of("r", "one"), kit.system().ignoreRef()));
 
-    assertThat(confirmed.learn(nextPublishedValue()).values(OLDEST)).isEqualTo(Map.of("r", "one"));
+    // Meanwhile, a peer has confirmed the resets and has changed more buckets.
+    SettingsTable peer =
+        confirmed.mergeData(
+            BucketSamples.resets(NAMES.subList(1, 50), HybridTime.next(0, 7_200_000)));
+    assertThat(peer.learn(nextPublishedValue()).values(OLDEST)).isEqualTo(Map.of("r", "one"));
   }
 
   private ActorRef<SettingsKeeper.Command> start(SettingsTable stored, InstantSource clock)

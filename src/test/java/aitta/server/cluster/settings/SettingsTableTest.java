@@ -70,6 +70,20 @@ class SettingsTableTest {
   }
 
   @Test
+  void memberAgreesOnlyToTimestampsThatItsNextChangeWillExceed() {
+    List<String> names = BucketSamples.inOnePartition(SettingsTable.MAX_EMPTIED);
+    SettingsTable all = BucketSamples.resets(names, 10);
+    for (int count = 0; count < names.size(); count++) {
+      SettingsTable stored = BucketSamples.resets(names.subList(0, count), 10);
+      assertThat(stored.precedingChange(names.getLast()) + 1)
+          .isGreaterThanOrEqualTo(all.agreedBefore(stored));
+    }
+    assertThat(all.agreedBefore(all)).isEqualTo(Long.MAX_VALUE);
+    assertThat(BucketSamples.resets(names.subList(0, 9), 10).precedingChange(names.getLast()))
+        .isZero();
+  }
+
+  @Test
   void delayedValueIsIgnoredOnlyIfItsTombstoneCanHaveBeenDiscarded() {
     List<String> names = BucketSamples.inOnePartition(SettingsTable.MAX_EMPTIED + 2);
     String bucket = names.getFirst();
