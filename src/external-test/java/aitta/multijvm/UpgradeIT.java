@@ -20,8 +20,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -35,11 +38,27 @@ class UpgradeIT {
   private static final String PREVIOUS_RELEASE = "2.1.0";
   private static final String FINALIZE = "/v1/cluster/finalize-upgrade";
 
+  /** The launcher of the previous release. */
+  private static Path older;
+
   @TempDir Path folder;
+
+  /** Builds the previous release, unless it is cached, so that no test spends its timeout on it. */
+  @BeforeAll
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  static void buildPreviousRelease(@TempDir Path logs) throws IOException, InterruptedException {
+    Installed.requireProgram("git", "git");
+    Path log = logs.resolve("build.log");
+    Process build =
+        ChildProcesses.start(
+            new ProcessBuilder(".ci/build-release", PREVIOUS_RELEASE).redirectError(log.toFile()));
+    // A timeout can interrupt this wait, but not a read. The only output is one short line.
+    assertThat(build.waitFor()).as(Files.readString(log)).isZero();
+    older = Path.of(build.inputReader().readLine(), "aitta");
+  }
 
   @Test
   void rollingUpgradeAndDowngradeUnderLoadLoseNoWrites() throws Exception {
-    Path older = release(PREVIOUS_RELEASE).resolve("aitta");
     select(older);
     try (TestCluster cluster = TestCluster.of("upgrade", 3).program(program()).start()) {
       cluster.awaitHealthy();
@@ -86,7 +105,6 @@ class UpgradeIT {
   @Tag("endurance")
   void previousReleaseCanReturnUntilTheFeatureLevelRises() throws Exception {
     Path newer = Packaged.LAUNCHER;
-    Path older = release(PREVIOUS_RELEASE).resolve("aitta");
     select(older);
     try (TestCluster cluster = TestCluster.of("finalized-upgrade", 3).program(program()).start()) {
       cluster.awaitHealthy();
@@ -114,7 +132,7 @@ class UpgradeIT {
         cluster.nodes().forEach(node -> awaitUpgrade(node, FeatureLevel.NEWEST.number()));
         assertThat(second.dataDir().resolve("audit.log")).content().contains(FINALIZE);
         if (addsLevel) {
-          expectRefusal(first, older);
+          expectRefusal(first);
           select(newer);
           first.startAndAwaitReady();
         } else {
@@ -133,7 +151,7 @@ class UpgradeIT {
     }
   }
 
-  private void expectRefusal(TestNode node, Path older) throws IOException {
+  private void expectRefusal(TestNode node) throws IOException {
     assertThat(node.term()).isZero();
     select(older);
     node.start();
@@ -163,18 +181,6 @@ class UpgradeIT {
 
   private Path program() {
     return folder.resolve("program");
-  }
-
-  /** Returns the folder with the program of an earlier release, which is built on first use. */
-  private Path release(String version) throws IOException, InterruptedException {
-    Installed.requireProgram("git", "git");
-    Path log = folder.resolve("build.log");
-    Process build =
-        ChildProcesses.start(
-            new ProcessBuilder(".ci/build-release", version).redirectError(log.toFile()));
-    List<String> output = build.inputReader().lines().toList();
-    assertThat(build.waitFor()).as(Files.readString(log)).isZero();
-    return Path.of(output.get(0));
   }
 
   /** Selects the launcher for the nodes that start from now on. */
