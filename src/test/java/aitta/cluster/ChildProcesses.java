@@ -16,6 +16,8 @@ public final class ChildProcesses {
 
   private static final Set<Runnable> SHUTDOWN_ACTIONS = ConcurrentHashMap.newKeySet();
 
+  private static boolean closed;
+
   static {
     Runtime.getRuntime().addShutdownHook(new Thread(ChildProcesses::killAll, "end-children"));
   }
@@ -24,7 +26,17 @@ public final class ChildProcesses {
 
   private static void killAll() {
     LIVE.forEach(Process::destroyForcibly);
-    SHUTDOWN_ACTIONS.forEach(Runnable::run);
+    try {
+      SHUTDOWN_ACTIONS.forEach(Runnable::run);
+    } finally {
+      close();
+    }
+  }
+
+  /** Kills the processes that tests have started during the shutdown, and refuses further ones. */
+  private static synchronized void close() {
+    closed = true;
+    LIVE.forEach(Process::destroyForcibly);
   }
 
   /**
@@ -35,7 +47,10 @@ public final class ChildProcesses {
     SHUTDOWN_ACTIONS.add(action);
   }
 
-  public static Process start(ProcessBuilder builder) throws IOException {
+  public static synchronized Process start(ProcessBuilder builder) throws IOException {
+    if (closed) {
+      throw new IOException("The test JVM is shutting down, so nothing would stop this process.");
+    }
     Process process = builder.start();
     LIVE.add(process);
     process.onExit().thenAccept(LIVE::remove);
