@@ -20,7 +20,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Reproducible archives: every entry carries this time. -->
-    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-10T00:00:00Z</project.build.outputTimestamp>
     <!-- The commit that nodes report. With `auto`, the build asks Git, or uses `unknown` outside a Git repository. -->
     <aitta.commit>auto</aitta.commit>
     <!-- Aitta's part of the client jar. ClientJarIT checks that it needs only the dependencies in src/release/aitta-client.pom. -->
