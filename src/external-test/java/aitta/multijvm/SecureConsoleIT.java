@@ -157,6 +157,32 @@ class SecureConsoleIT {
 
   @Test
   @Order(3)
+  void lateRefusalOfAnEarlierRequestDoesNotUndoASignIn() {
+    Page page = browser.ignoringCertificates().open(base, Viewport.DESKTOP_LIGHT);
+    page.navigate(base + "/#/data/barn");
+    signIn(page, reader);
+    assertThat(page.locator("main")).containsText("k17");
+
+    // The request leaves without a token, and its response arrives once there is one.
+    Object status =
+        page.evaluate(
+            """
+            async (token) => {
+              const { ask, keepToken } = await import('/console/api.js');
+              keepToken(null);
+              const request = ask('/v1/cluster');
+              keepToken(token);
+              return request.catch((error) => error.status);
+            }
+            """,
+            reader);
+
+    assertThat(status).isEqualTo(401);
+    assertThat(page.locator("form.sign-in").count()).as("sign-in forms").isZero();
+  }
+
+  @Test
+  @Order(4)
   void onlyAnAdminCanDecommissionANode() {
     Page page = browser.ignoringCertificates().open(base, Viewport.DESKTOP_LIGHT);
     page.navigate(base + "/");

@@ -33,7 +33,7 @@ export function keepToken(text) {
 let refusedWith;
 let onRefused = () => {};
 
-/** Sets the function to call when a request fails with status 401. */
+/** Sets the function to call when the node rejects the current token, or requires one and there is none. */
 export function whenRefused(listener) {
   onRefused = listener;
 }
@@ -81,7 +81,8 @@ async function refusal(answer, sent) {
   } catch {
     // The body is not JSON, so the response probably came from a proxy.
   }
-  if (answer.status === 401) {
+  // The response to a request from before a sign-in says nothing about the token that is now in use.
+  if (answer.status === 401 && sent === token()) {
     refusedWith = sent ?? '';
     onRefused(Boolean(sent));
   }
